@@ -219,7 +219,7 @@ core::Status Api::use_tls() {
   tls_ = nullptr;
   TRY(const auto parsed, url());
   if (!parsed.https) return core::ok_status();
-  tls_options_.resume = true;  // each request of a command has a connection of its own
+  tls_options_.resume = true;  // each write of a command has a connection of its own
   TRY(tls_, net::tls::Context::of_client(tls_options_));
   return core::ok_status();
 }
@@ -331,7 +331,8 @@ core::Result<Reply> Api::send(Method method, std::string_view path, std::string 
   for (const auto& [name, value] : headers) outgoing.headers.set(name, value);
   outgoing.body = std::move(body);
   const auto shown = method_name(method) + " \"" + address_ + outgoing.target + "\": ";
-  auto response = with_retries([&] { return net::http::fetch(url, outgoing); });
+  if (!fetcher_) fetcher_ = std::make_shared<net::http::Fetcher>();
+  auto response = with_retries([&] { return fetcher_->fetch(url, outgoing); });
   if (!response.ok()) return Error{Errc::unavailable, shown + response.error().detail};
   if (method == Method::get && falls_back(response->status)) return get(path, std::move(parameters), headers);
   const bool conflict = response->status == 409 &&

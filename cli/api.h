@@ -144,7 +144,8 @@ class Api {
   bool token_is_stored_ = false, server_name_is_stored_ = false;
   std::string basic_;  // "user:password" for a proxy before the agent; empty: none
   net::tls::ClientOptions tls_options_;
-  net::tls::ContextPtr tls_;  // null: the address is not https
+  net::tls::ContextPtr tls_;                             // null: the address is not https
+  mutable std::shared_ptr<net::http::Fetcher> fetcher_;  // null until the first request
 };
 
 // The error for a status other than 200 and 204; see Api::get().

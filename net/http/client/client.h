@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "core/base/limits.h"
@@ -84,8 +85,19 @@ Outgoing request_for(const Url& url, Method method);
 core::Status reach(const Url& url, const tls::ContextPtr& tls, core::Duration timeout);
 // Sends one request and waits for the response, on a loop of its own.
 core::Result<Response> fetch(const Url& url, Outgoing request);
-// The same, but passes the body to `on_body` as it arrives; if `on_body` returns false, reading stops and the
-// result is Ok.
+// The same for a series of requests, in which reads share a connection. Other requests get a new one: on a
+// connection that was closed meanwhile, they would be sent twice.
+class Fetcher {
+ public:
+  core::Result<Response> fetch(const Url& url, Outgoing request);
+
+ private:
+  uv::Loop loop_;
+  std::optional<Client> client_;
+  core::Instant usable_until_ = core::Instant::min();
+};
+// Like fetch(), but passes the body to `on_body` as it arrives; if `on_body` returns false, reading stops and
+// the result is Ok.
 core::Result<Response> fetch_stream(const Url& url, Outgoing request,
                                     const std::function<bool(core::ByteView)>& on_body);
 

@@ -11,6 +11,9 @@
 namespace net::http {
 namespace {
 
+// A router may forget an idle connection without a word, and a request on it would wait for its timeout.
+constexpr core::Duration kFetcherKeeps = std::chrono::milliseconds(500);
+
 Outgoing under(const Url& url, Outgoing request) {
   request.target = url.base_path + request.target;
   request.headers.set("Connection", "close");
@@ -26,9 +29,9 @@ Outgoing request_for(const Url& url, Method method) {
   return out;
 }
 
-static core::Result<Response> exchange(uv::Loop& loop, const uv::HostPort& server, Outgoing request) {
+static core::Result<Response> exchange(uv::Loop& loop, Client& client, const uv::HostPort& server,
+                                       Outgoing request) {
   std::optional<core::Result<Response>> outcome;
-  Client client(loop);
   client.send(server, std::move(request), [&](core::Result<Response> result) {
     outcome.emplace(std::move(result));
     loop.stop();
@@ -54,14 +57,25 @@ core::Status reach(const Url& url, const tls::ContextPtr& tls, core::Duration ti
 
 core::Result<Response> fetch(const Url& url, Outgoing request) {
   uv::Loop loop;
-  return exchange(loop, url.server, under(url, std::move(request)));
+  Client client(loop);
+  return exchange(loop, client, url.server, under(url, std::move(request)));
+}
+
+core::Result<Response> Fetcher::fetch(const Url& url, Outgoing request) {
+  if (request.method != Method::get) return http::fetch(url, std::move(request));
+  if (loop_.now() > usable_until_) client_.emplace(loop_);
+  request.target = url.base_path + request.target;
+  auto response = exchange(loop_, *client_, url.server, std::move(request));
+  usable_until_ = loop_.now() + kFetcherKeeps;
+  return response;
 }
 
 core::Result<Response> fetch_by_proxy(const Url& url, Outgoing request) {
   uv::Loop loop;
   auto routed = under(url, std::move(request));
   TRY(const auto server, route_by_proxy(loop, url, routed, ::getenv));
-  return exchange(loop, server, std::move(routed));
+  Client client(loop);
+  return exchange(loop, client, server, std::move(routed));
 }
 
 core::Result<Response> fetch_stream(const Url& url, Outgoing request,

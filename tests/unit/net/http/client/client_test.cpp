@@ -172,6 +172,32 @@ TEST_CASE("fetch works against a server in another thread, whole and streamed", 
   other.join();
 }
 
+TEST_CASE("a fetcher's reads may share a connection, and its writes never do", "[http][client]") {
+  std::promise<net::uv::HostPort> ready;
+  std::thread other([&] {
+    net::uv::Loop loop;
+    net::http::Server server(loop, [&](Request request, Responder responder) {
+      if (request.path == "/base/stop") loop.defer([&] { loop.stop(); });
+      responder.send(Response::text(200, request.path + (request.keep_alive ? " kept" : "")));
+    });
+    const auto bound = server.listen(support::kLoopback);
+    ready.set_value({bound->ip, bound->port});
+    loop.run();
+  });
+  const net::http::Url url{ready.get_future().get(), "/base"};
+  net::http::Fetcher fetcher;
+  const auto ask = [&](net::http::Method method, const char* target) {
+    const auto response = fetcher.fetch(url, {.method = method, .target = target});
+    return response.ok() ? std::string(response->body.text()) : "failed";
+  };
+  CHECK(ask(net::http::Method::get, "/a") == "/base/a kept");
+  CHECK(ask(net::http::Method::put, "/b") == "/base/b");
+  CHECK(ask(net::http::Method::get, "/c") == "/base/c kept");
+  ask(net::http::Method::put, "/stop");
+  other.join();
+  CHECK(ask(net::http::Method::get, "/d") == "failed");
+}
+
 TEST_CASE("URLs name a server, a port and a prefix", "[http][client]") {
   const auto url = parse_url("http://example.com/prefix/", 4646);
   REQUIRE(url.ok());
