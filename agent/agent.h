@@ -11,6 +11,7 @@
 #include "agent/discovery/discovery_role.h"
 #include "agent/discovery/rendezvous.h"
 #include "agent/dns/dns_role.h"
+#include "agent/early_refusal.h"
 #include "agent/feature_roles.h"
 #include "agent/http/api.h"
 #include "agent/http/own_node.h"
@@ -109,6 +110,7 @@ class Agent {
   std::unique_ptr<http::OwnNode> own_node_;
   std::unique_ptr<http::EventHub> events_;    // null: no server here, or events are disabled
   std::unique_ptr<sign_in::SignIn> sign_in_;  // null: no server here
+  EarlyRefusal early_refusal_{loop_};
   std::unique_ptr<http::Api> api_;
   std::unique_ptr<net::http::Router> router_;
   std::unique_ptr<net::relay::Answerer> answerer_;

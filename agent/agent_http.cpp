@@ -70,13 +70,16 @@ net::http::Handler Agent::queued(net::http::Handler handler) {
   if (!server_) return handler;
   return [this, shared = std::make_shared<net::http::Handler>(std::move(handler))](
              net::http::Request&& request, net::http::Responder&& responder) {
+    if (early_refusal_.refuses(request, responder))
+      return http::Call(*api_, std::move(request), std::move(responder)).fail(core::server::overloaded());
     const auto lane = lane_of_request(request);
+    const auto caller = caller_of(request);
     auto work = [this, shared, asked = std::move(request),
                  to = std::move(responder)](const core::Status& admitted) mutable {
       if (admitted.ok()) return (*shared)(std::move(asked), std::move(to));
       http::Call(*api_, std::move(asked), std::move(to)).fail(admitted.error());
     };
-    server_->work().admit(lane, lifetime_.guard(std::move(work)));
+    server_->work().admit(lane, lifetime_.guard(std::move(work)), caller);
   };
 }
 

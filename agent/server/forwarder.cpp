@@ -149,11 +149,12 @@ void Forwarder::receive(const net::rpc::Inbound& inbound) {
   if (!forwarded.ok()) return inbound.reply.fail(forwarded.error());
   const auto lane = core::server::lane_of_method(forwarded->method, true);
   if (!lane) return carry_out(*forwarded, inbound.reply);
+  const auto caller = core::server::caller_id(core::model::origin_in(forwarded->body));
   auto work = [this, asked = std::move(*forwarded), reply = inbound.reply](const core::Status& admitted) {
     if (!admitted.ok()) return reply.fail(admitted.error());
     if (!reply.cancelled()) carry_out(asked, reply);
   };
-  driver_.work().admit(*lane, lifetime_.guard(std::move(work)));
+  driver_.work().admit(*lane, lifetime_.guard(std::move(work)), caller);
 }
 
 void Forwarder::carry_out(const Forwarded& forwarded, const net::rpc::Reply& reply) {

@@ -24,8 +24,9 @@ bool WorkQueue::run_at_once(Lane lane, const Work& work) {
   return true;
 }
 
-void WorkQueue::admit(Lane lane, core::server::Backlog::Work work) {
-  if (!run_at_once(lane, [&] { work(core::ok_status()); })) backlog_.add(lane, std::move(work), loop_.now());
+void WorkQueue::admit(Lane lane, core::server::Backlog::Work work, core::server::CallerId caller) {
+  if (!run_at_once(lane, [&] { work(core::ok_status()); }))
+    backlog_.add(lane, std::move(work), loop_.now(), caller);
 }
 
 net::rpc::Dispatcher::OnRequest WorkQueue::queued(net::rpc::Dispatcher::OnRequest handler) {

@@ -21,7 +21,7 @@ class WorkQueue {
   WorkQueue(net::uv::Loop& loop, std::function<void(core::server::Load)> on_load);
 
   // The work runs before this returns, or in a later turn. It must not destroy this object.
-  void admit(Lane lane, core::server::Backlog::Work work);
+  void admit(Lane lane, core::server::Backlog::Work work, core::server::CallerId caller = 0);
   // For the lanes that refuse nothing.
   template <class Work>
   void run(Lane lane, Work work) {

@@ -46,6 +46,10 @@ void EvalBroker::enqueue(model::EvalPtr eval, Instant now, WallTime wall) {
   check();
 }
 
+void EvalBroker::prefer(const EvalId& eval) {
+  if (!held_.contains(eval)) preferred_.insert(eval);
+}
+
 void EvalBroker::check() const {
   ASSERT(held_.size() == ready_.size() + leases_.size() + timers_.size() + held_back_count_ + failed_.size() +
                              superseded_.size() + reported_.size());
@@ -114,8 +118,9 @@ void EvalBroker::give_back(const EvalId& id, Held& held, Instant now) {
 
 void EvalBroker::remove(const EvalId& eval) {
   const auto it = held_.find(eval);
+  if (it != held_.end()) leave(eval, it->second);
+  preferred_.erase(eval);
   if (it == held_.end()) return;
-  leave(eval, it->second);
   const auto job = it->second.eval->job_key();
   held_.erase(it);
   release_job(job, eval);

@@ -58,6 +58,8 @@ class EvalBroker {
   // Ignored when the broker holds the evaluation already, or refuses its type. `wall` is what WaitUntil is
   // compared with.
   void enqueue(model::EvalPtr eval, Instant now, WallTime wall);
+  // An evaluation that is not enqueued yet will go before the others of its priority.
+  void prefer(const EvalId& eval);
   // The next evaluation, leased until now + kNackTimeout; nothing when none is ready.
   std::optional<Lease> dequeue(Instant now);
   // What dequeue() would lease; null when none is ready.
@@ -90,11 +92,11 @@ class EvalBroker {
     std::uint32_t deliveries = 0;
     enum class Where { waiting, held_back, ready, leased, failed, superseded } where = Where::waiting;
   };
-  // Those that equip a node, then the highest priority, then the oldest, then id.
-  using Rank = std::tuple<std::int64_t, Index, EvalId>;
-  static Rank rank(const model::Evaluation& eval) {
-    return {equips_node(eval) ? std::numeric_limits<std::int64_t>::min() : -eval.priority, eval.create_index,
-            eval.id};
+  // Those that equip a node, then the highest priority, then the preferred, the oldest, and id.
+  using Rank = std::tuple<std::int64_t, bool, Index, EvalId>;
+  Rank rank(const model::Evaluation& eval) const {
+    return {equips_node(eval) ? std::numeric_limits<std::int64_t>::min() : -eval.priority,
+            !preferred_.contains(eval.id), eval.create_index, eval.id};
   }
 
   // Every evaluation that is held is in exactly one place.
@@ -110,6 +112,7 @@ class EvalBroker {
   Rng rng_;
   std::set<std::string> refused_;
   std::map<EvalId, Held> held_;
+  std::set<EvalId> preferred_;
   std::set<Rank> ready_;
   std::map<model::JobKey, EvalId> active_;             // the job's evaluation that is ready or leased
   std::map<model::JobKey, std::set<Rank>> held_back_;  // the job's others

@@ -212,7 +212,10 @@ struct Take {
       name_child(out.replies.back().result, *s.view);
       return;
     }
-    if (adds_work(request.command) && (is_log_behind(s) || would_wait_for_scheduler(s, request.command))) {
+    const bool is_work = adds_work(request.command);
+    const auto caller = is_work ? caller_id(request.origin) : 0;
+    const bool has_small_share = is_work && s.duties->shares.is_small(caller);
+    if (is_work && !has_small_share && (is_log_behind(s) || would_wait_for_scheduler(s, request.command))) {
       s.pressure.on_refusal();
       return out.replies.push_back({request.ticket, overloaded()});
     }
@@ -260,6 +263,9 @@ struct Take {
         return reports.add(request.ticket,
                            std::move(*write.event.template get_if<model::AllocsUpdatedByClient>()));
     reports.propose();
+    if (is_work) s.duties->shares.add(caller, s.now);
+    if (has_small_share && s.duties->broker.ready() > limits::kShortQueueMax && !write.answer.eval_id.empty())
+      s.duties->broker.prefer(write.answer.eval_id);
     auto added = s.proposals.add(std::move(write.event), s.wall,
                                  {.ticket = request.ticket,
                                   .answer = std::move(write.answer),

@@ -27,6 +27,7 @@
 #include "core/leader/variable_locks.h"
 #include "core/server/commands/commands.h"
 #include "core/server/load/pressure.h"
+#include "core/server/load/shares.h"
 #include "core/server/loading.h"
 #include "core/server/procedures/runner.h"
 #include "core/server/proposals.h"
@@ -75,6 +76,7 @@ struct Duties {
   // the last one.
   std::optional<Instant> unconfirmed_since = {};
   Instant stall_ended{};
+  Shares shares = {};
   ByType features = {};
 };
 

@@ -22,6 +22,10 @@ inline constexpr Duration kUnappliedMax = 1s;
 /// Evaluations that wait for a scheduler | when over {} do, and the next one for {}, new jobs get status 429
 inline constexpr size_t kReadyEvalsMax = 1024;
 inline constexpr Duration kEvalWaitMax = 2s;
+/// Callers whose shares of new work the leader tells apart | {}; further ones are refused with the flood
+inline constexpr size_t kCallersWithShareMax = 1024;
+/// Time after a refused job in which a server refuses that caller's next jobs unread
+inline constexpr Duration kRefusalHolds = 250ms;
 /// Turn of a server's event loop for which the other servers wait
 inline constexpr Duration kStuckMax = 10s;
 /// Pause of the schedulers after a batch, while a server is behind

@@ -2,17 +2,20 @@
 // The requests that wait for a server's event loop. Each turn of the loop has a slice of time for them. So
 // what does not wait here, Raft's messages and the heartbeats of nodes, is never behind more than one slice.
 //
-// The lanes share the time equally, and each keeps its order. A burst only waits. In a lane that stays long,
-// requests that have waited too long are refused, which costs little: the others are then served in time.
+// The lanes share the time equally. In a lane the callers take turns, and each keeps its order. A burst only
+// waits. In a lane that stays long, requests that have waited too long are refused, which costs little: the
+// others are then served in time.
 #pragma once
 
 #include <array>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "core/base/result.h"
 #include "core/server/load/load.h"
+#include "core/server/load/shares.h"
 
 namespace core::server {
 
@@ -50,7 +53,7 @@ class Backlog {
 
   // If not, add() the work.
   bool may_run_at_once(Lane lane, Instant now);
-  void add(Lane lane, Work work, Instant now);
+  void add(Lane lane, Work work, Instant now, CallerId caller = 0);
   // In each turn of the loop: begin_turn(), then take() and do the work until there is none.
   void begin_turn() { slice_ends_.reset(); }
   std::optional<Taken> take(Instant now);
@@ -64,7 +67,13 @@ class Backlog {
 
  private:
   struct Queue {
-    std::deque<std::pair<Work, Instant>> waiting;
+    using Waiting = std::pair<Work, Instant>;
+    const Waiting& front() const { return by_caller.at(turns.front()).front(); }
+    Waiting pop();
+
+    std::map<CallerId, std::deque<Waiting>> by_caller;
+    std::deque<CallerId> turns;  // each caller that waits, the next first
+    std::size_t size = 0;
     Instant short_at;  // when it was last short
     Duration used{};   // compared with that of the others
     std::size_t in_flight = 0;

@@ -90,6 +90,11 @@ void Responder::on_gone(std::function<void()> fn) const {
 }
 
 void Responder::on_answer(std::function<void(const Response*)> fn) const {
+  if (exchange_->on_answer)
+    fn = [first = std::move(exchange_->on_answer), second = std::move(fn)](const Response* response) {
+      first(response);
+      second(response);
+    };
   exchange_->on_answer = std::move(fn);
 }
 

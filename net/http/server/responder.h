@@ -49,8 +49,8 @@ class Responder {
   void on_gone(std::function<void()> fn) const;
   bool gone() const;
 
-  // For an observer beside the handler. Called once: with the response or its head when the handler gives
-  // it, also if the client is gone by then; with null if the handler never does.
+  // For observers beside the handler. Each is called once: with the response or its head when the handler
+  // gives it, also if the client is gone by then; with null if the handler never does.
   void on_answer(std::function<void(const Response*)> fn) const;
 
  private:

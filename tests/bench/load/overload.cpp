@@ -3,6 +3,7 @@
 
 #include <csignal>
 #include <deque>
+#include <future>
 
 #include "net/uv/timer.h"
 
@@ -140,7 +141,15 @@ void overload() {
     const auto calm = flood.offer(make, 8s, 1e6, in_flight);
     best = std::max(best, calm.rate(calm.accepted));
   }
+  auto beside = std::async(std::launch::async, [&] {
+    const Jobs own{.name = "beside", .type = "batch"};
+    std::this_thread::sleep_for(15s);  // the queues are full by then
+    return http_placements(
+        site.cluster.managed_api(site.cluster.follower()), 30, 1,
+        [&](auto number) { return own.request(number); }, 5s);
+  });
   const auto flooded = flood.offer(make, 1min, 3 * best, kFlooding);
+  const auto other = beside.get();
   std::this_thread::sleep_for(10s);
   const auto after = latency();
   site.expect(flooded.failed == 0, "answering " + std::to_string(flooded.failed) + " requests");
@@ -149,6 +158,8 @@ void overload() {
            flooded.rate(flooded.accepted + flooded.refused + flooded.failed) / best, "x");
   site.add("overload: accepted, against the best", flooded.rate(flooded.accepted) / best, "x");
   site.add("overload: wait of an accepted job, p99", percentile(flooded.waits_ms, 99), "ms");
+  site.add("overload: until another token's job is placed", other.p50_ms, "ms");
+  site.add("overload: another token's jobs that failed, of 30", static_cast<double>(other.failed), "");
   site.add("overload: until a single job is placed, before", before, "ms");
   site.add("overload: until a single job is placed, 10 s after", after, "ms");
   steadiness.check("overload");

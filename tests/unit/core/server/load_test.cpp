@@ -88,6 +88,55 @@ TEST_CASE("under lasting overload some requests are refused, and the others are 
   CHECK(loop.served[Lane::writes] + loop.refused[Lane::writes] == 30'000);
 }
 
+TEST_CASE("one caller's flood does not delay another caller", "[server][load]") {
+  BusyLoop loop;
+  std::vector<Duration> waits;
+  for (int turn = 0; turn < 1000; ++turn) {
+    loop.add(Lane::writes, 30, 1ms);
+    const auto work = [&, since = loop.now](const Status& admitted) {
+      if (admitted.ok()) waits.push_back(loop.now - since);
+    };
+    loop.backlog.add(Lane::writes, work, loop.now, caller_id("token", ""));
+    loop.turn();
+  }
+  CHECK(loop.refused[Lane::writes] > 0);
+  REQUIRE(waits.size() == 1000);
+  CHECK(std::ranges::max(waits) <= 1ms);
+}
+
+TEST_CASE("a caller's share is small only beside a much larger one", "[server][load]") {
+  Shares shares;
+  Instant now{1h};
+  CHECK_FALSE(shares.is_small(1));
+  for (int i = 0; i < 300; ++i) shares.add(1, now);
+  CHECK_FALSE(shares.is_small(1));
+  int accepted = 0;
+  for (; accepted < 1000 && shares.is_small(2); ++accepted) shares.add(2, now);
+  CHECK(accepted == 100);
+
+  SECTION("an old flood is forgotten") {
+    for (int i = 0; i < 1000; ++i) shares.add(2, now += 100ms);
+    CHECK(shares.is_small(1));
+  }
+  SECTION("ever new callers are no way around the refusals") {
+    CallerId caller = 3;
+    for (; caller < 10'000 && shares.is_small(caller); ++caller) shares.add(caller, now);
+    CHECK(caller == limits::kCallersWithShareMax + 1);
+  }
+}
+
+TEST_CASE("a refusal holds briefly for its caller's jobs that are no more urgent", "[server][load]") {
+  RecentRefusals recent;
+  const Instant now{1h};
+  recent.add(1, stated_priority(R"({"Job":{"Priority":null}})"), now);
+  CHECK(recent.covers(1, stated_priority("{}"), now));
+  CHECK(recent.covers(1, stated_priority(R"({"Job":{"Priority":50}})"), now));
+  CHECK(recent.covers(1, stated_priority(R"({"Job":{"Priority")"), now));
+  CHECK_FALSE(recent.covers(1, stated_priority(R"({"Job": {"Priority" : 51}})"), now));
+  CHECK_FALSE(recent.covers(2, 50, now));
+  CHECK_FALSE(recent.covers(1, 50, now + limits::kRefusalHolds));
+}
+
 TEST_CASE("reports wait while their window is full", "[server][load]") {
   BusyLoop loop;
   for (std::size_t i = 0; i < limits::kReportsInFlightMax; ++i) loop.backlog.on_sent(Lane::reports);

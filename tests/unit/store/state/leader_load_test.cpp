@@ -138,3 +138,20 @@ TEST_CASE("while the schedulers are behind, only more urgent jobs are admitted",
   leader.settle();
   CHECK(admits(small_job("late", 0)));
 }
+
+TEST_CASE("during one token's flood, another's job is admitted and scheduled first", "[server][load]") {
+  Leader leader;
+  for (std::size_t i = 0; i < limits::kReadyEvalsMax + 10; ++i)
+    leader.add(small_job("job-" + std::to_string(i), 0), "flood");
+  leader.apply();
+  leader.pass(limits::kEvalWaitMax + 1ms);
+  leader.add(small_job("late", 0), "flood");
+  CHECK(leader.replies().back().result.error().code == Errc::busy);
+  leader.add(small_job("other", 0), "other");
+  leader.apply();
+  CHECK(leader.replies().back().result.ok());
+  leader.schedule(leader.batches().front().tasks.front().eval->job_id.text.c_str());
+  leader.apply();
+  leader.pass(10ms);
+  CHECK(leader.batches().back().tasks.front().eval->job_id.text == "other");
+}

@@ -48,6 +48,14 @@ class Leader {
     command.job = job.build();
     ask(std::move(command));
   }
+  void add(const JobBuilder& job, std::string accessor) {
+    server::RegisterJob command;
+    command.job = job.build();
+    feed(server::Requested{{{.ticket = ++last_ticket_,
+                             .command = std::move(command),
+                             .id = {},
+                             .origin = {std::move(accessor)}}}});
+  }
   void apply() {
     const auto entries = std::exchange(committed_, {});
     if (entries.empty()) return;
