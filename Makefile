@@ -10,7 +10,9 @@ Build
                              two build build/quick/nomad, without optimization
   make install               into PREFIX, SYSCONFDIR and DESTDIR
   make dist                  build/dist: one file, .deb and image, for x86-64 and ARM64
-  make deb                   the same for this processor; VERSION names them
+  make deb                   the same for this processor, untrained; VERSION names them
+  make trained               build/trained/nomad-static, optimized with a new profile,
+                             or with PROFILE=file; `make dist` does that too
   make deps                  install the packages that building needs
   make format                format all sources
   make clean

@@ -3,14 +3,35 @@
 
 DIST := build/dist
 ARCHES := amd64 arm64
-dist:
+RELEASE_MAKE = $(MAKE) --no-print-directory SAN= VARIANT=release
+# Each training gives other counts. With PROFILE=file, the build is that of the
+# release which has this file.
+NEW_PROFILE := build/nomad-linux-$(NATIVE).profile.tar.gz
+PROFILE ?=
+dist: trained
 	@rm -rf $(DIST)
-	@for arch in $(ARCHES); do \
-	  $(MAKE) --no-print-directory SAN= VARIANT=release ARCH=$$arch deb || exit; \
-	done
+	+@$(RELEASE_MAKE) TRAINING=use deb
+	@cp build/trained/profile.tar.gz $(DIST)/$(notdir $(NEW_PROFILE))
+	+@$(RELEASE_MAKE) ARCH=$(filter-out $(NATIVE),$(ARCHES)) deb
 	@cd $(DIST) && sha256sum nomad* LICENSES.txt >SHA256SUMS && ls -l
 deb: $(OUT)/nomad-static
 	@VERSION='$(VERSION)' agent/package/dist/pack.sh $< $(ARCH) $(SYSROOT) $(DIST)
+
+# Both builds have one folder, since gcc finds a function's counts by the names
+# of its object and its source.
+profile:
+	+@$(RELEASE_MAKE) build/release/nomad-load
+	@rm -rf build/trained
+	+@$(RELEASE_MAKE) TRAINING=generate build/trained/nomad-static
+	@NOMAD_BIN='$(CURDIR)/build/trained/nomad-static' tests/bench/training.py
+	@tar -C build/trained/counts --sort=name --mtime=@0 --owner=0 --group=0 \
+	  --numeric-owner -czf $(NEW_PROFILE) .
+trained: $(if $(PROFILE),,profile)
+	@cp '$(or $(PROFILE),$(NEW_PROFILE))' build/profile.new
+	@rm -rf build/trained && mkdir -p build/trained/counts
+	@mv build/profile.new build/trained/profile.tar.gz
+	@tar -C build/trained/counts -xzf build/trained/profile.tar.gz
+	+@$(RELEASE_MAKE) TRAINING=use build/trained/nomad-static
 
 $(SYSROOT)/.done: agent/package/dist/sysroot.sh | deps
 	@tests/deps.sh $(if $(CROSS),g++-$(subst _,-,$(TRIPLET)))
@@ -50,4 +71,4 @@ $(call libs,core): | $(STATIC_PARTS)
 export EMULATOR := qemu-$(TRIPLET:-linux-gnu=) -L /usr/$(TRIPLET)
 endif
 
-.PHONY: dist deb
+.PHONY: dist deb profile trained

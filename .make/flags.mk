@@ -31,6 +31,10 @@ CROSS := $(TRIPLET)-
 CROSS_HEADERS := -isystem $(SYSROOT)/usr/include \
   -isystem $(SYSROOT)/usr/include/$(TRIPLET)
 endif
+# TRAINING=generate or use: the two builds of a trained program (dist.mk).
+ifneq ($(TRAINING),)
+OUT := build/trained
+endif
 Q := $(if $(V),,@)
 FLAG_FILES := .make/flags.mk compile_flags.txt
 
@@ -79,6 +83,18 @@ WARN := -Wall -Wextra -Werror -Wnon-virtual-dtor -Wshadow=compatible-local \
 # gold folds identical functions, as many instances of templates are. Debian 13
 # installs it only on request.
 LINK = $(if $(shell command -v $(CROSS)ld.gold),-fuse-ld=gold -Wl$(comma)--icf=safe)
+ifneq ($(TRAINING),)
+# No later build could use these objects.
+CCACHE :=
+# The threads share their counters, so a few counts are lost.
+TRAINED_generate := -fprofile-generate=$(CURDIR)/$(OUT)/counts
+TRAINED_use := -fprofile-use=$(OUT)/counts -fprofile-correction
+LINK += $(TRAINED_$(TRAINING))
+OPT += $(TRAINED_$(TRAINING))
+# The profile of another commit is an error.
+WARN := -Werror=coverage-mismatch -Wno-missing-profile -Wno-subobject-linkage \
+  -Wno-stringop-overflow -Wno-stringop-overread
+endif
 
 # Code that waits for people, files or other processes is compiled for size.
 FOR_SIZE := cli agent core/jobspec core/hcl core/client core/cron net/grpc \

@@ -163,7 +163,8 @@ Cluster::~Cluster() {
       std::fprintf(stderr, "the log of the server at port %d ends:\n%s", one->ports().rpc,
                    log.substr(log.size() - std::min(log.size(), kLogBytesShown)).c_str());
     if (one->pid() < 0) continue;
-    one->signal(SIGKILL);
+    // A program in training writes its counts when it exits.
+    one->signal(std::getenv("BENCH_TRAINING") != nullptr ? SIGINT : SIGKILL);
     one->wait();
   }
 }
