@@ -30,6 +30,8 @@ def calm(results: Results) -> None:
     # The stored verdict follows the allocations by a second, so at first it may still be the one from before the drain.
     host.until('the replacements are healthy', lambda: [(one.get('DeploymentStatus') or {}).get('Healthy') for one in api.allocations('shop')
                                                         if one['DesiredStatus'] == 'run'] == [True] * 3)
+    host.until('the replaced allocations have ended', lambda: all(one['ClientStatus'] == 'complete' for one in api.allocations('shop')
+                                                                  if one['DesiredStatus'] == 'stop'))
     host.until('the verdict is stored', lambda: 'healthy' in api.command('operator', 'sql', 'SELECT health FROM job_health')[1])
 
     def last_entry() -> int:
@@ -39,8 +41,7 @@ def calm(results: Results) -> None:
         index, until, checks = last_entry(), time.time() + 5, f'/v1/client/allocation/{running(api, "shop")[0]["ID"]}/checks'
         host.until('the check has run five times more', lambda: min(one['Timestamp'] for one in api.get(checks).values()) > until)
         return last_entry() == index
-    # The end of the drain may still write. A check that wrote would do so in each of these periods.
-    results.check(any(steady() for _ in range(4)), 'steady checks write to the log')
+    results.check(steady(), 'steady checks write to the log')
     results.equal('the alerts of a healthy cluster', hooks.taken, [])
 
     hooks.refuses = True

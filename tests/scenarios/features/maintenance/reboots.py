@@ -35,7 +35,7 @@ services:
         psql -h db -U postgres -qc "INSERT INTO orders VALUES ($$QUERY_STRING)" 2>&1 && echo stored
         END
         chmod +x cgi-bin/order; exec busybox httpd -f -p 8000
-    environment: { PGPASSWORD: secret, PGCONNECT_TIMEOUT: 5 }
+    environment: { PGPASSWORD: secret, PGCONNECT_TIMEOUT: 2 }
     healthcheck: { test: "busybox wget -qO- http://127.0.0.1:8000/", interval: 1s }
     deploy: { replicas: 2, update_config: { monitor: 100ms } }
     x-ingress: { host: shop.example.com, port: 8000, https: false }
