@@ -7,7 +7,7 @@ RELEASE_MAKE = $(MAKE) --no-print-directory SAN= VARIANT=release
 # Each training gives other counts. With PROFILE=file, the build is that of the
 # release which has this file.
 NEW_PROFILE := build/nomad-linux-$(NATIVE).profile.tar.gz
-PROFILE ?=
+PROFILE :=
 dist: trained
 	@rm -rf $(DIST)
 	+@$(RELEASE_MAKE) TRAINING=use deb
