@@ -91,7 +91,7 @@ TRAINED_generate := -fprofile-generate=$(CURDIR)/$(OUT)/counts
 TRAINED_use := -fprofile-use=$(OUT)/counts -fprofile-correction
 LINK += $(TRAINED_$(TRAINING))
 OPT += $(TRAINED_$(TRAINING))
-# The profile of another commit is an error.
+# A profile that does not fit the code of a function is an error.
 WARN := -Werror=coverage-mismatch -Wno-missing-profile -Wno-subobject-linkage \
   -Wno-stringop-overflow -Wno-stringop-overread
 endif

@@ -143,7 +143,7 @@ void overload() {
   }
   auto beside = std::async(std::launch::async, [&] {
     const Jobs own{.name = "beside", .type = "batch"};
-    std::this_thread::sleep_for(15s);  // the queues are full by then
+    std::this_thread::sleep_for(15s);  // the figure is of the lasting flood, not of its onset
     return http_placements(
         site.cluster.managed_api(site.cluster.follower()), 30, 1,
         [&](auto number) { return own.request(number); }, 5s);
