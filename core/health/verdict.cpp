@@ -16,6 +16,7 @@
 #include "core/health/routes.h"
 #include "core/health/runs.h"
 #include "core/health/waits.h"
+#include "core/model/alloc/absence.h"
 #include "core/model/alloc/task_clock.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/cluster/predecessors.h"
@@ -194,6 +195,7 @@ class Judge {
     }
     for (const auto& alloc : allocs) {
       const bool lost = alloc->client_status == ClientStatus::lost;
+      if (model::is_spared(*alloc) && job_.everywhere(alloc->task_group)) continue;
       const bool superseded =
           !alloc->next_allocation->empty() || (any_ended && newest[place(*alloc)] > alloc->create_index);
       if (has_ended_badly(*alloc) ? superseded || (lost && job_.everywhere(alloc->task_group))

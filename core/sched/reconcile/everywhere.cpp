@@ -159,7 +159,10 @@ class EverywherePass {
   // The node is away, so no client will report the end: the allocation is lost, unless it may come back.
   void lose(const AllocPtr& alloc) {
     if (alloc->terminal() || may_come_back(alloc, setting_, out_)) return;
-    out_.stops.push_back({alloc, model::desired::kLost, true});
+    // A deployment leaves out the nodes that are away, so it would succeed without this one's verdict.
+    const bool is_on_trial = is_deployed(*alloc, setting_) && !alloc->is_healthy();
+    out_.stops.push_back(
+        {alloc, model::desired::kLost, true, is_on_trial ? std::nullopt : spared_until(*alloc, setting_)});
   }
 
   const Job& job_;

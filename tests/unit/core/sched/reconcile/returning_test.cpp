@@ -257,3 +257,29 @@ TEST_CASE("a node that is down keeps for three minutes what no other node takes"
     CHECK(status() == ClientStatus::lost);
   }
 }
+
+TEST_CASE("a node that is down keeps a system job, unless a deployment awaits its health",
+          "[sched][returning]") {
+  SmallCluster world;
+  world.state().apply({Change{.index = Index{1},
+                              .fact = RecordChanged{std::make_shared<const Record>(level_record(kLevel6))}}});
+  world.add_nodes(1);
+  const auto job = world.add(JobBuilder("logs").type("system").group("g", 1).task("t").with(
+      [](Job& it) { it.groups[0].update = UpdateStrategy{.max_parallel = 1}; }));
+  world.run(*job);
+  world.settle();
+  const auto first = world.live(*job).at(0);
+  REQUIRE_FALSE(first->deployment_id->empty());
+  const bool is_healthy = GENERATE(true, false);
+  if (is_healthy) world.heal();
+  world.set_node(first->node_id, NodeStatus::down);
+  world.run(*job, trigger::kNodeUpdate);
+  REQUIRE(world.state().alloc(first->id)->client_status ==
+          (is_healthy ? ClientStatus::unknown : ClientStatus::lost));
+  if (!is_healthy) return;
+  world.set_node(first->node_id, NodeStatus::ready);
+  world.set_client(first->id, ClientStatus::running);
+  world.run(*job, trigger::kNodeUpdate);
+  CHECK(world.allocs(*job).size() == 1);
+  CHECK_FALSE(world.state().alloc(first->id)->terminal());
+}
