@@ -7,6 +7,7 @@
 
 #include "agent/client/client_role.h"
 #include "agent/client/posix.h"
+#include "agent/features/ingress/client/close_proxy.h"
 #include "agent/features/maintenance/server/uploads.h"
 #include "agent/process/service_manager.h"
 #include "agent/server/server_role.h"
@@ -233,6 +234,11 @@ void MaintenanceRole::start(const Maintainer::DeletePrograms&, const Done<core::
 
 void MaintenanceRole::start(const Maintainer::InstallPackage&, const Done<core::Unit>& done) {
   in_worker([programs = programs_] { return programs.install_package(); }, done);
+}
+
+void MaintenanceRole::start(const Maintainer::CloseProxy& close, const Done<core::Unit>& done) {
+  if (parts_.client == nullptr) return done(core::Unit{});
+  client::close_proxy(parts_.client->node(), close.time, [done] { done(core::Unit{}); });
 }
 
 void MaintenanceRole::start(const Maintainer::Reboot&, const Done<core::Unit>& done) {

@@ -39,6 +39,7 @@ class MaintenanceRole final : public FeatureRole {
   void start(const Maintainer::RestorePrevious&, const Done<core::Unit>& done);
   void start(const Maintainer::DeletePrograms&, const Done<core::Unit>& done);
   void start(const Maintainer::InstallPackage&, const Done<core::Unit>& done);
+  void start(const Maintainer::CloseProxy& close, const Done<core::Unit>& done);
   void start(const Maintainer::Reboot&, const Done<core::Unit>& done);
 
   void delete_unused_uploads(const core::model::StateView& view);

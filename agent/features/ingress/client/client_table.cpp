@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // What the ingress adds to a client.
 #include "agent/client/feature_role.h"
+#include "agent/features/ingress/client/close_proxy.h"
 #include "agent/features/ingress/client/order_reporter.h"
 #include "agent/features/ingress/client/proxy_care_driver.h"
 #include "agent/features/ingress/client/release_reporter.h"
@@ -29,6 +30,7 @@ class IngressRole final : public FeatureRole {
     traffic_.reset();
     orders_.reset();
   }
+  ProxyCareDriver* proxy_care() { return proxy_care_ ? &*proxy_care_ : nullptr; }
 
  private:
   RoleContext context_;
@@ -48,6 +50,13 @@ std::optional<core::server::QueryRequest> query_for_ingress(const core::tmpl::Ne
 }
 
 }  // namespace
+
+void close_proxy(const LocalNode& node, core::Duration time, const std::function<void()>& done) {
+  auto* const role = find_role<IngressRole>(node);
+  auto* const care = role != nullptr ? role->proxy_care() : nullptr;
+  care != nullptr ? care->close(time, done) : done();
+}
+
 }  // namespace agent::client
 
 namespace agent {

@@ -41,7 +41,7 @@ core::Status close_ports(const core::client::ProxyCare::ClosePorts& request) {
   if (nft.empty()) return core::Error{core::Errc::not_found, "there is no program nft"};
   std::string script = kWithoutStartTable;
   if (request.time > core::Duration::zero()) {
-    if (!has_no_listener(proxy.http_port) || !has_no_listener(proxy.https_port))
+    if (!request.proxy_ends && (!has_no_listener(proxy.http_port) || !has_no_listener(proxy.https_port)))
       return core::Error{core::Errc::conflict, "a program listens on the ports"};
     script +=
         fmt::format(kStartTable, request.time / std::chrono::seconds(1), proxy.http_port, proxy.https_port);

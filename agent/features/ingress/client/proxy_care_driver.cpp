@@ -129,10 +129,21 @@ void ProxyCareDriver::start(core::CallId call, const Care::CloseSilent& request)
 }
 
 void ProxyCareDriver::start(core::CallId call, const Care::ClosePorts& request) {
+  change_ports(request, care_.reply_to<Care::Replied>(call));
+}
+
+void ProxyCareDriver::close(core::Duration time, const std::function<void()>& done) {
+  for (const auto& [id, runner] : node_.runners())
+    if (const auto listener = proxies_.contains(id) ? listener_of_proxy(runner) : std::nullopt)
+      return change_ports({*listener, time, true}, [done](const core::Status&) { done(); });
+  done();
+}
+
+void ProxyCareDriver::change_ports(const Care::ClosePorts& request, const net::uv::Done<core::Unit>& then) {
   if (!ports_worker_) ports_worker_.emplace(loop_, net::uv::Worker::Options{.name = "proxy-ports"});
-  const net::uv::Done<core::Unit> done = lifetime_.guard([this, call](const core::Status& closed) {
+  const net::uv::Done<core::Unit> done = lifetime_.guard([this, then](const core::Status& closed) {
     if (!closed.ok()) LOG(log_, debug, "the proxy's ports stay as they are", {"error", closed.error()});
-    care_.reply_to<Care::Replied>(call)(closed);
+    then(closed);
   });
   if (const auto submitted = ports_worker_->submit([request] { return close_ports(request); }, done);
       !submitted.ok())

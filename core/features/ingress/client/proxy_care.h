@@ -47,11 +47,12 @@ class ProxyCare {
   struct CloseSilent {  // closes all connections for which is_silent() holds
     ProxyListener proxy;
   };
-  // Refuses connections from other machines to the proxy's ports for this time; zero ends that. Fails if a
-  // program listens there already.
+  // Refuses connections from other machines to the proxy's ports for this time; zero ends that. Unless the
+  // proxy is about to end, it fails if a program listens there already.
   struct ClosePorts {
     ProxyListener proxy;
     Duration time = {};
+    bool proxy_ends = false;
   };
   struct ProbeRoutes {  // fails unless the proxy has read its routes
     ProxyListener proxy;

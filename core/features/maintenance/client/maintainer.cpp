@@ -10,6 +10,8 @@ constexpr Duration kConnectedLooksApart = 250ms, kAskAfterFailure = 1s, kAskOldS
 constexpr Duration kAskAtLeastEvery = 2min;
 // An agent ends its own trial. Only one that hangs is killed, this much later.
 constexpr Duration kOrderlyRetreatTakes = 10s;
+// Visitors who have just connected still have to send their requests.
+constexpr Duration kRequestsArriveWithin = 2s, kProxyEndsWithin = 2min;
 constexpr std::size_t kFailureBytesMax = 1000;
 
 // Programs name the cause last.
@@ -70,7 +72,8 @@ void Maintainer::on_reply(const Replied& reply, Instant now) {
   if (const auto* save = std::get_if<Save>(&request)) host_.journal = save->journal;
   if (std::holds_alternative<Prepare>(request))
     requests_.emplace_back(Save{with_attempt(*reply.as<std::string>())});
-  if (requests_.empty()) due_ = now;
+  const auto* close = std::get_if<CloseProxy>(&request);
+  if (requests_.empty()) due_ = close != nullptr && close->time > 0s ? now + kRequestsArriveWithin : now;
 }
 
 void Maintainer::on_host(Host host, Instant now) {
@@ -90,6 +93,10 @@ void Maintainer::on_host(Host host, Instant now) {
 // An order counts only for the status that it was made for.
 void Maintainer::on_order(const Order& order, Instant now) {
   const auto status = status_of(host_);
+  if (!closing_.empty() && (closing_ != order.id() || closing_ == status.failed_order)) {
+    closing_.clear();
+    return void(requests_.emplace_back(CloseProxy{}));
+  }
   if (order.known != status.digest())
     requests_ = {Report{status}};
   else if (host_.announced && order.id() != status.failed_order && !due_)
@@ -145,7 +152,10 @@ void Maintainer::follow(const Order& order) {
       requests_.emplace_back(DeletePrograms{});
       return void(requests_.emplace_back(Save{}));
     case Verb::reboot:
-      if (std::exchange(rebooting_, order.id()) != order.id()) requests_ = {Reboot{}};
+      if (std::exchange(closing_, order.id()) != order.id())
+        requests_ = {CloseProxy{kProxyEndsWithin}};
+      else if (std::exchange(rebooting_, order.id()) != order.id())
+        requests_ = {Reboot{}};
       return;
   }
 }

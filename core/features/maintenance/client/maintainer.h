@@ -74,10 +74,15 @@ class Maintainer {
   struct RestorePrevious {};
   struct DeletePrograms {};  // the next and the previous one
   struct InstallPackage {};  // Errc::busy: another installation is under way
+  // Refuses new connections to the node's proxy for this time; zero ends that. A browser then tries another
+  // machine, while a proxy that is ending may accept a connection and never answer. Does not fail.
+  struct CloseProxy {
+    Duration time = {};
+  };
   struct Reboot {};
   // All but those named are answered by Unit.
   using Request = std::variant<Observe, AskOrder, Report, NoteAnnounced, Save, Prepare, Restart, Install,
-                               RestorePrevious, DeletePrograms, InstallPackage, Reboot>;
+                               RestorePrevious, DeletePrograms, InstallPackage, CloseProxy, Reboot>;
   using Replied = Reply<std::variant<Unit, Host, Order, std::string>>;
 
   // The permission may have changed. Also the first input.
@@ -108,6 +113,7 @@ class Maintainer {
   Host host_;
   std::optional<Instant> first_look_;
   std::optional<Order> order_;  // that `requests_` carry out
+  std::string closing_;         // the order for which the proxy is closed
   std::string rebooting_;       // the order that has asked for the reboot
 };
 

@@ -140,9 +140,12 @@ void MaintainedMachine::report(const Maintainer::Report& report, const Answer& a
 void MaintainedMachine::reboot() {
   if (std::exchange(shuts_down_, true)) return;
   if (!rebooted_by_.insert(ordered_by_).second) world_.fail(name() + " is rebooted twice");
+  if (!proxy_closed_at_ || world_.now() - *proxy_closed_at_ < 1s)
+    world_.fail(name() + " is rebooted while its proxy takes visitors");
   on_turn();
   world_.after(world_.rng().jitter(2s), [this] {
     ++boots_;
+    proxy_closed_at_.reset();
     shuts_down_ = false;
     const auto longest = world_.rng().chance(300) ? 25s : 5s;
     restart(1s + world_.rng().jitter(longest), false);
@@ -187,6 +190,8 @@ void MaintainedMachine::carry_out(const Maintainer::Request& request, const Answ
     next = previous = std::nullopt;
     on_trial = false;
   }
+  if (const auto* close = std::get_if<Maintainer::CloseProxy>(&request))
+    proxy_closed_at_ = close->time > 0s ? std::optional(world_.now()) : std::nullopt;
   if (std::holds_alternative<Maintainer::Reboot>(request)) reboot();
   answer({core::Unit{}});
 }

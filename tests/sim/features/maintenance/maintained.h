@@ -61,6 +61,7 @@ class MaintainedMachine {
   std::optional<Maintainer> maintainer_;  // while the agent runs
   std::uint64_t agents_ = 0, boots_ = 0, server_life_ = 0;
   core::Instant starts_at_ = {};
+  std::optional<core::Instant> proxy_closed_at_;
   bool starts_next_ = false, announced_ = false, shuts_down_ = false;
   core::maintenance::Journal journal_;
   std::string ordered_by_;             // the procedure of the last order
