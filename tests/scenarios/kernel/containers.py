@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 """The same containers with Docker and without an engine."""
+import difflib
 import glob
 import json
 import os
@@ -337,7 +338,7 @@ def with_engine(results: Results, crun: bool = False) -> None:
     for name, ours in probed(api).items():
         results.check('without a container engine' in events(api, f'probe-{name}'), f'{name} has run with the engine')
         results.check(ours == theirs[name] and len(ours) > 30,
-                      f'{name}: only Docker has {[one for one in theirs[name] if one not in ours]}, only we {[one for one in ours if one not in theirs[name]]}')
+                      f'{name}: from Docker to our {len(ours)} lines: {list(difflib.unified_diff(theirs[name], ours, n=2, lineterm=""))[2:]}')
     results.equal("the engine's containers", len(host.shell(f'docker -H {host.DOCKER} ps -q').split()), 1)
     stop(api, 'stays')
     results.equal("the engine's containers after the stop", host.shell(f'docker -H {host.DOCKER} ps -q'), '')

@@ -14,7 +14,9 @@ core::Result<LogFiles> LogFiles::open(const paths::Place& directory, const std::
   One err{RotatingLog(std::move(for_err), task + ".stderr", limits, LogTimes(control_dir, "stderr"))};
   const auto written = std::max(out.log.time(), err.log.time());  // later output was not written
   LogFiles files(std::move(out), std::move(err), terminal);
-  if (goes_on) files.written_ = files.told_before_ = written;
+  if (!goes_on || !written) return files;
+  files.written_ = written;
+  for (auto* one : {&files.out_, &files.err_}) one->written = one->skipped_until = *written;
   return files;
 }
 
@@ -25,7 +27,7 @@ void LogFiles::take(core::ByteView bytes) {
 }
 
 void LogFiles::take_attached(core::ByteView bytes, core::WallTime now) {
-  told_before_.reset();  // nothing comes twice
+  out_.skipped_until = err_.skipped_until = {};  // nothing comes twice
   if (terminal_)
     add({false, now, bytes});
   else
@@ -35,14 +37,16 @@ void LogFiles::take_attached(core::ByteView bytes, core::WallTime now) {
 }
 
 void LogFiles::add(const LogFrames::Piece& piece) {
-  if (piece.at.set() && told_before_ && piece.at <= *told_before_) return;
   auto& one = piece.is_stderr ? err_ : out_;
+  if (piece.at.set() && piece.at <= one.skipped_until) return;
   if (piece.at.set() && piece.at - one.dated >= core::logs::kMarkInterval) {
     flush(one);
     one.log.date(one.dated = piece.at);
   }
   one.waiting += piece.text;
-  if (piece.at.set()) written_ = piece.at;
+  if (!piece.at.set()) return;
+  one.written = piece.at;
+  written_ = std::max(out_.written, err_.written);
 }
 
 void LogFiles::flush(One& one) {
@@ -56,7 +60,7 @@ void LogFiles::begin_again(bool complete) {
   if (complete) frames_.finish([this](const LogFrames::Piece& piece) { add(piece); });
   flush(out_);
   frames_ = LogFrames(terminal_);
-  told_before_ = written_;
+  for (auto* one : {&out_, &err_}) one->skipped_until = one->written;
 }
 
 }  // namespace agent::client::docker

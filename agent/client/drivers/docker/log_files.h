@@ -18,10 +18,10 @@ class LogFiles {
   void take(core::ByteView bytes);
   // Instead of take(), for an attached stream: that has no times.
   void take_attached(core::ByteView bytes, core::WallTime now);
-  // The next output will start again at since().
+  // The next output may repeat what is written.
   // `complete`: the stream was not cut off.
   void begin_again(bool complete = false);
-  // The time up to which all output is written; empty: nothing yet.
+  // The time of the newest output that is written; empty: nothing yet.
   std::optional<core::WallTime> since() const { return written_; }
 
  private:
@@ -29,6 +29,8 @@ class LogFiles {
     RotatingLog log;
     core::Bytes waiting = {};
     core::WallTime dated = {};
+    // The engine dates each stream in a thread of its own, so only the times within a stream are in order.
+    core::WallTime written = {}, skipped_until = {};
   };
   LogFiles(One out, One err, bool terminal)
       : out_(std::move(out)),
@@ -40,7 +42,7 @@ class LogFiles {
   void flush(One& one);
 
   One out_, err_;
-  std::optional<core::WallTime> written_, told_before_;  // the second: skip output up to this time
+  std::optional<core::WallTime> written_;
   bool terminal_;
   LogFrames frames_, attached_;
 };

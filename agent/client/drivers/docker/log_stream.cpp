@@ -8,6 +8,8 @@ namespace agent::client::docker {
 namespace {
 
 constexpr core::Duration kAgain = std::chrono::seconds(1);
+// The engine may store a line of one stream after a newer line of the other.
+constexpr core::Duration kReadBack = std::chrono::seconds(1);
 constexpr std::size_t kUnwrittenMax = 4 << 20, kUnwrittenFine = 1 << 20;
 
 std::string seconds_text(core::WallTime at) {
@@ -54,7 +56,8 @@ void LogStream::connect() {
   last_read_ = done_ != nullptr;
   auto target = "/containers/" + options_.container + "/logs?follow=1&stdout=1&stderr=1&timestamps=1";
   // Only the engine can tell the runs apart: Podman sends times in whole seconds.
-  if (const auto since = std::max(since_.value_or(options_.after), options_.after); since.set())
+  if (const auto since = since_ ? std::max(*since_ + -kReadBack, options_.after) : options_.after;
+      since.set())
     target += "&since=" + seconds_text(since);
   call_ = engine_.stream(
       {.target = std::move(target), .timeout = {}}, [this](core::ByteView piece) { on_piece(piece); },

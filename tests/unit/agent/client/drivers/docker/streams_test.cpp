@@ -58,6 +58,19 @@ TEST_CASE("an agent that comes later writes what was not written, and nothing tw
   CHECK(slurp(dir.path() + "/t.stderr.0") == "bad\n");
 }
 
+TEST_CASE("a line that the engine stores after a newer one of the other stream is written once",
+          "[driver][docker]") {
+  test::TempDir dir;
+  auto files = std::move(LogFiles::open({dir.path(), "."}, "t", {}, false, false)).value();
+  const auto newer = frame(1, kSecond + "two\n"), older = frame(2, kFirst + "bad\n");
+  const bool is_stored_in_time = GENERATE(true, false);
+  files.take(is_stored_in_time ? newer + older : newer);
+  files.begin_again(true);
+  files.take(newer + older);
+  CHECK(slurp(dir.path() + "/t.stdout.0") == "two\n");
+  CHECK(slurp(dir.path() + "/t.stderr.0") == "bad\n");
+}
+
 TEST_CASE("a pull's failure is known by its last words", "[driver][docker]") {
   PullProgress progress;
   progress.feed(
