@@ -140,6 +140,7 @@ def shop(results: Results) -> None:
     host.until('the standby is current', lambda: laptop.get('/v1/volumes?type=host')[0].get('StandbyStatus', {}).get('State') == 'current', 180)
     host.until('all proxies serve', lambda: all(visit([one], '/cgi-bin/order?-1') == '200 stored' for one in machines))
     host.until('there are three voters', lambda: (laptop.get('/v1/operator/autopilot/health') or {}).get('FailureTolerance') == 1)
+    laptop.ok('nomad cluster backup -now')  # or the first one is due while the nodes with the images restart
     readers, writers = Visitors(machines, '/', '200 open'), Visitors(machines, '/cgi-bin/order', '200 stored')
 
     code, said = upgrade(laptop)
