@@ -7,6 +7,8 @@
 #include "core/base/assert.h"
 #include "core/base/text/ascii.h"
 #include "core/dns/zone.h"
+#include "core/features/ingress/release/counter.h"
+#include "core/features/ingress/release_policy.h"
 #include "core/features/ingress/tags.h"
 #include "core/features/ingress/traffic/reading.h"
 #include "core/model/job/ingress.h"
@@ -84,13 +86,16 @@ void traefik_texts(core::ByteView in) {
   for (const auto& [name, router] : tagged.http.routers) check_rule(router.rule, ingress::Protocol::http);
   for (const auto& [name, router] : tagged.tcp.routers) check_rule(router.rule, ingress::Protocol::tcp);
   (void)ingress::read_logged_request(in);
+  (void)ingress::read_ended_requests(in);
+  ingress::ReleasePolicy policy;
+  (void)ingress::read_release_tag(std::string(ingress::kReleaseTags) + std::string(in), policy);
 }
 
 }  // namespace
 
 std::vector<Target> routing_targets() {
   return {{"dns", dns_message, dns_examples},
-          {"traefik", traefik_texts, [] { return literals_of("core/features/ingress/server"); }}};
+          {"traefik", traefik_texts, [] { return literals_of("core/features/ingress"); }}};
 }
 
 }  // namespace fuzz
