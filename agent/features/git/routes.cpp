@@ -2,9 +2,8 @@
 // /v1/git: followed repositories, their webhooks, and what their jobs ask of the cluster.
 #include <algorithm>
 
-#include "agent/features/volumes/client/volumes_role.h"
+#include "agent/features/volumes/http/transfers.h"
 #include "agent/http/feature_table.h"
-#include "agent/http/own_node.h"
 #include "agent/http/request_body.h"
 #include "agent/http/streams.h"
 #include "core/features/git/credentials.h"
@@ -154,15 +153,7 @@ core::Status copy_for_preview(const Call& asked) {
     return permission_denied(asked.asker(), "the identity of the job that deploys that preview");
   TRY(auto body, body_as<core::client::snapshots::StageRequest>(asked));
   if (body.target.name.empty()) return core::invalid("the copy needs a name");
-  const client::transfer::Stager::Request request{{asked.ns(), name, into}, std::move(body), false};
-  with_node(asked, [request](const Call& call, OwnNode& own) {
-    auto* const role = client::find_role<client::VolumesRole>(own.node);
-    if (role == nullptr) return call.fail({core::Errc::unsupported, "this node has no host volumes"});
-    role->volumes().serve_staging(request,
-                                  [call](const core::Result<core::client::snapshots::Staged>& staged) {
-                                    staged.ok() ? call.ok(core::to_json(*staged)) : call.fail(staged.error());
-                                  });
-  });
+  stage_at_node(asked, {{asked.ns(), name, into}, std::move(body), false});
   return core::ok_status();
 }
 

@@ -22,15 +22,7 @@ core::Result<core::client::snapshots::Permitted> permitted_volume(const Call& as
 core::Status stage_on_node(const Call& asked, bool restores_path) {
   TRY(auto permitted, permitted_volume(asked, restores_path));
   TRY(auto body, body_as<core::client::snapshots::StageRequest>(asked));
-  const client::transfer::Stager::Request request{std::move(permitted), std::move(body), restores_path};
-  with_node(asked, [request](const Call& call, OwnNode& own) {
-    auto* const role = client::find_role<client::VolumesRole>(own.node);
-    if (role == nullptr) return call.fail({core::Errc::unsupported, "this node has no host volumes"});
-    role->volumes().serve_staging(request,
-                                  [call](const core::Result<core::client::snapshots::Staged>& staged) {
-                                    staged.ok() ? call.ok(core::to_json(*staged)) : call.fail(staged.error());
-                                  });
-  });
+  stage_at_node(asked, {std::move(permitted), std::move(body), restores_path});
   return core::ok_status();
 }
 
@@ -53,6 +45,17 @@ core::Status transfer_on_node(const Call& asked, core::client::volumes::Transfer
 }
 
 }  // namespace
+
+void stage_at_node(const Call& asked, const client::transfer::Stager::Request& request) {
+  with_node(asked, [request](const Call& call, OwnNode& own) {
+    auto* const role = client::find_role<client::VolumesRole>(own.node);
+    if (role == nullptr) return call.fail({core::Errc::unsupported, "this node has no host volumes"});
+    role->volumes().serve_staging(request,
+                                  [call](const core::Result<core::client::snapshots::Staged>& staged) {
+                                    staged.ok() ? call.ok(core::to_json(*staged)) : call.fail(staged.error());
+                                  });
+  });
+}
 
 // An import ends with an undeletion, which needs the right to delete volumes. That right is checked here
 // already, before any data is sent. `setuid` needs node:write, since a set-user-id program gives privileges
