@@ -4,6 +4,7 @@
 
 #include "core/features/machines/removal/stranded.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
+#include "core/features/volumes/host_volumes/description.h"
 #include "core/features/volumes/model/copies.h"
 #include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/drained_volumes.h"
@@ -323,7 +324,17 @@ TEST_CASE("the lease is waived only where the servers have no majority without t
   CHECK(settle({first.primary, first.node}) == std::pair(true, false));
   CHECK(settle({first.primary, first.node, third}) == std::pair(false, false));
 
+  const auto in_the_api = [&] {
+    json::Writer w;
+    {
+      JsonMembers members(w);
+      server::describe_volume(members, s.volume("a"), s.fed.view());
+    }
+    return w.take();
+  };
+  CHECK_THAT(in_the_api(), !Catch::Contains("NoLease"));
   s.fed.done(server::storing_standby(standby, s.fed.view()));
+  CHECK_THAT(in_the_api(), Catch::Contains(R"("NoLease":true)"));
   s.lose_primary();
   CHECK_FALSE(s.standby().failover);
   CHECK_THAT(s.fail_over(), Catch::Contains("have no lease, so they may still run"));
