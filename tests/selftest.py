@@ -122,6 +122,20 @@ class Queue(WithFolder):
         ended = list(pool.run(tests, pool.Limits(3, 3, 10), lambda: True))
         self.assertEqual((started[2:], [outcome.passed for _, outcome, _ in ended]), (['second', 'too large'], [1] * 4))
 
+    def test_a_test_that_must_be_alone_runs_at_the_end(self) -> None:
+        events, both = [], threading.Barrier(2, timeout=60)
+
+        def test(name: str, alone: bool) -> pool.Test:
+            def run() -> pool.Outcome:
+                events.append(f'{name} starts')
+                if not alone:
+                    both.wait()
+                events.append(f'{name} ends')
+                return pool.Outcome('', 1, 0)
+            return pool.Test(name, run, alone=alone)
+        list(pool.run([test('a', True), test('b', False), test('c', False), test('d', True)], pool.Limits(4, 4, 4 * pool.GIB), lambda: True))
+        self.assertEqual(events[4:], ['a starts', 'a ends', 'd starts', 'd ends'])
+
     def test_more_than_the_least_number_run_only_while_there_is_room(self) -> None:
         def meet(has_room: bool, seconds: int) -> bool:
             both = threading.Barrier(2, timeout=seconds)

@@ -30,6 +30,7 @@ class Test:
     run: Callable[[], Outcome]
     resource: str = ''  # tests that name the same one take turns
     memory: int = GIB  # bytes at its peak
+    alone: bool = False  # runs at the end, with no other beside it
 
 
 @dataclasses.dataclass
@@ -77,10 +78,12 @@ def timed(test: Test) -> tuple[Test, Outcome, float]:
 
 def run(tests: list[Test], allowed: Limits, has_room: Callable[[], bool]) -> Iterator[tuple[Test, Outcome, float]]:
     """Starts the first test that fits, again and again. Yields each when it has ended, with its seconds."""
-    waiting = list(tests)
+    waiting = sorted(tests, key=lambda test: test.alone)
     running: dict[concurrent.futures.Future[tuple[Test, Outcome, float]], Test] = {}
 
     def fits(test: Test) -> bool:
+        if any(test.alone or one.alone for one in running.values()):
+            return False
         if test.resource and any(one.resource == test.resource for one in running.values()):
             return False
         return not running or test.memory + sum(one.memory for one in running.values()) <= allowed.memory

@@ -69,7 +69,7 @@ def scenarios(names: list[str]) -> list[Test]:
         passed, output = runner.run_apart(by_name[name], str(SCENARIOS / 'run.py'))
         return Outcome(output, int(passed), int(not passed))
     return [Test(f'scenario {name}', functools.partial(run, name, runner.skip_reason(by_name[name])),
-                 memory=POOLS_MEMORY if 'mkfs.btrfs' in by_name[name].needs else SCENARIO_MEMORY)
+                 memory=POOLS_MEMORY if 'mkfs.btrfs' in by_name[name].needs else SCENARIO_MEMORY, alone=by_name[name].alone)
             for name in chosen]
 
 

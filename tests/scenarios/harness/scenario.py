@@ -26,6 +26,7 @@ class Scenario:
     prepare: Callable[[], str] = str  # runs before the scenario loses the network, and returns why it cannot run
     seconds_max: int = 900
     aborts_in: str = ''  # the function in which it makes an agent abort
+    alone: bool = False  # it allows each request only a second or two, so the queue runs nothing beside it
 
     @property
     def needs_release_03(self) -> bool:

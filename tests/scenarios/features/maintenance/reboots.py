@@ -194,5 +194,5 @@ def lone_proxy(results: Results) -> None:
     host.until('the proxy follows the server again', lambda: visit([front], '/page').startswith('404'))
 
 
-SCENARIOS = [Scenario('upgrade-and-reboot', [*failover.NEEDS, 'next-release', 'pgrep'], shop, standby.lacks_pool, 1500),
+SCENARIOS = [Scenario('upgrade-and-reboot', [*failover.NEEDS, 'next-release', 'pgrep'], shop, standby.lacks_pool, 1500, alone=True),
              Scenario('proxy-after-reboot', [*acme.NEEDS, *tunnels.NEEDS, *rebooting.NEEDS], lone_proxy)]
