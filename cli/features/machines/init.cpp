@@ -214,7 +214,7 @@ Commands cluster_init_commands() {
         enroll::with_machine_flags(
             {option("region", "name", "The cluster's region. Default: global."),
              option("network-range", "cidr",
-                    "The IPv4 range of the cluster network. Default: the first of some private /11 ranges "
+                    "The IPv4 range of the cluster network. Default: the first of some private ranges "
                     "that this machine has no route to."),
              option("backup-to", "place",
                     "Where backups are stored: a directory that all servers have, "

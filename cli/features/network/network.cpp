@@ -107,7 +107,7 @@ Commands network_commands() {
         {},
         {option("range", "cidr",
                 "The IPv4 range for the addresses of tasks and services. Default: the first of some private "
-                "/11 ranges that is free.")},
+                "ranges that is free.")},
         "Switches on the network that groups with mode = \"cluster\" join. Nodes connect to each other with "
         "WireGuard, on the UDP port of ports.wireguard, by default 4649. The command checks the range "
         "against the server's routes, and names the nodes that cannot take part. The range can change only "
