@@ -3,7 +3,7 @@
 
 define HELP
 Build
-  make                       build/nomad, optimized
+  make                       build/nomad, optimized; needs GCC 16
   make debug                 build/debug/nomad, fast to compile, for a debugger
   make dev                   run a server and a client in one process
   make demo                  run a Compose file and a job on such an agent; these
@@ -76,9 +76,11 @@ help:
 deps:
 	@tests/deps.sh $(COMPILER_PACKAGES)
 	@.make/check_libraries.sh g++ $(CHECKED_LIBS) $(CATCH_LIB)
+check-gcc: deps
+	@.make/check_gcc.sh
 format:
 	@find $(PARTS) tests -regex '.*\.\(cpp\|h\|js\|mjs\)' | xargs clang-format -i
 clean:
 	rm -rf build
 FORCE:
-.PHONY: help deps format clean FORCE
+.PHONY: help deps check-gcc format clean FORCE

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 # The variants of the build, and the flags for each object.
 #
-#   release    gcc, optimized and hardened, warnings are errors
+#   release    GCC 16, optimized and hardened, warnings are errors
 #   quick      clang -O0 without debug information: the demo and `make test`
 #   debug      clang -O0 -g, in small groups of files: the edit loop
 #   sanitized  clang with the sanitizers that SAN names
+#
+# Debian has no GCC 16. It has this clang, so the other variants need only its
+# packages. The cross compiler is Debian's too.
 
 comma := ,
 SAN ?=
@@ -56,6 +59,11 @@ below = $(filter $(addsuffix /%,$(1)),$(2))
 CATCHING := store/sqlite.cpp agent/log/sink.cpp
 catches = $(filter tests/% $(CATCHING:.cpp=.o),$(1))
 
+# Debian 12's RapidJSON has an operator that cannot compile, and that nothing
+# calls. The one file that includes it has templates checked only where used.
+WITH_RAPIDJSON := core/base/json.cpp
+lenient = $(if $(filter $(WITH_RAPIDJSON:.cpp=.o),$(1)),$(LENIENT))
+
 # An object's profile selects its flags (FLAGS_<profile>) and the headers that
 # are precompiled for it (PCH_<profile>).
 PCH_BASE := core/base/precompiled.h
@@ -66,7 +74,7 @@ ifeq ($(VARIANT),release)
 HERE := env PWD=/proc/self/cwd
 COMPILER := $(CROSS)g++
 CC := $(HERE) $(CCACHE) $(CROSS)gcc
-DEPS := $(if $(CROSS),$(SYSROOT)/.done,deps)
+DEPS := $(if $(CROSS),$(SYSROOT)/.done,check-gcc)
 # Templates are instantiated once for each group, so large groups are cheapest.
 GROUPS := -v depth=2 -v most=96 -v most_tests=32
 # What dpkg-buildflags gives Debian's packages with hardening=+all.
@@ -80,6 +88,7 @@ OPT := -O2 -fno-plt $(HARDEN) --param=ggc-min-heapsize=500000 \
 WARN := -Wall -Wextra -Werror -Wnon-virtual-dtor -Wshadow=compatible-local \
   -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread \
   -Wno-restrict -Wno-maybe-uninitialized -Wno-subobject-linkage
+LENIENT := -Wno-template-body
 # gold folds identical functions, as many instances of templates are. Debian 13
 # installs it only on request.
 LINK = $(if $(shell command -v $(CROSS)ld.gold),-fuse-ld=gold -Wl$(comma)--icf=safe)
@@ -129,11 +138,12 @@ PCH_test := $(PCH_BASE) catch2/catch.hpp
 PROFILES := fast small catching test mutable
 
 else ifneq ($(filter quick debug sanitized,$(VARIANT)),)
-COMPILER := clang++
-CC := $(CCACHE) clang
-COMPILER_PACKAGES := clang lld $(if $(SAN),libclang-rt-dev)
+COMPILER := clang++-22
+CC := $(CCACHE) clang-22
+COMPILER_PACKAGES := clang-22 lld-22 $(if $(SAN),libclang-rt-22-dev)
 DEPS := deps
 LINK := -fuse-ld=lld
+LENIENT := -fdelayed-template-parsing -Wno-delayed-template-parsing-in-cxx20
 # Without a time stamp ccache can compare precompiled headers.
 PCH_OPTIONS := -fpch-instantiate-templates -Xclang -fno-pch-timestamp
 # clang names the files of a precompiled header by their absolute paths, which
@@ -146,7 +156,7 @@ ifeq ($(VARIANT),quick)
 GROUPS := -v depth=1 -v most=160 -v test_depth=4 -v most_tests=64
 OPT := -O0 -fno-addrsig
 SECTIONS :=
-# A new warning of a later compiler must not stop a user's first build.
+# A warning about a later library must not stop a user's first build.
 WARN += $(if $(DEBIAN_12),-Werror)
 else
 GROUPS := -v depth=9 -v most=16 -v most_tests=8
@@ -162,6 +172,8 @@ profile = $(strip \
     $(if $(call below,$(WITHOUT_MODEL),$(1)),base,model)))
 FLAGS_base := -fno-exceptions
 FLAGS_model := -fno-exceptions
+# Tests name only the members that matter to them.
+FLAGS_test := -Wno-missing-designated-field-initializers
 PCH_base := $(PCH_BASE)
 PCH_model := $(PCH_MODEL)
 PCH_catching := $(PCH_MODEL)

@@ -11,7 +11,7 @@ endif
 # One word for each object, "object:source:source:...".
 OBJECTS := $(shell find $(PARTS) tests -name '*.cpp' \
   ! -path cli/main.cpp ! -path tests/main.cpp | LC_ALL=C sort | \
-  awk $(GROUPS) -v apart='$(CATCHING)' -v mutated='$(MUTATED)' \
+  awk $(GROUPS) -v apart='$(CATCHING) $(WITH_RAPIDJSON)' -v mutated='$(MUTATED)' \
     -v out=$(OUT) -f .make/groups.awk)
 object_of = $(firstword $(subst :, ,$(1)))
 sources_of = $(wordlist 2,999,$(subst :, ,$(1)))
@@ -44,7 +44,7 @@ $(PROFILES:%=$(OUT)/pch/%.h.gch): $(OUT)/pch/%.h.gch: $(FLAG_FILES) | $(DEPS)
 
 # $(call compiler,object): the command that compiles it, without its files.
 compiler = $(CXX) $(CXXFLAGS) $(FLAGS_$(call profile,$(1))) \
-  $(call extra_flags,$(1)) \
+  $(call extra_flags,$(1)) $(call lenient,$(1)) \
   $(patsubst %.gch,-include %,$(call pch,$(call profile,$(1))))
 # Changed flags reach an object through its precompiled header.
 prerequisites = $(or $(call pch,$(call profile,$(1))),$(FLAG_FILES))

@@ -159,7 +159,7 @@ class Connection {
   template <class... Values>
   core::Result<Query> query(std::string_view sql, const Values&... values) {
     TRY(auto q, prepare(sql));
-    int position = 0;
+    [[maybe_unused]] int position = 0;
     (q.bind(++position, Bound(values)), ...);
     return q;
   }
@@ -167,7 +167,7 @@ class Connection {
   template <class... Values>
   core::Result<std::int64_t> run(std::string_view sql, const Values&... values) {
     TRY(auto q, prepare(sql));
-    int position = 0;
+    [[maybe_unused]] int position = 0;
     (q.bind_borrowed(++position, Bound(values)), ...);
     return q.run();
   }

@@ -23,7 +23,8 @@ if ! "$kept" version >/dev/null 2>&1; then
   fi
   # DEPS: the packages are there, and that release's script would enable their services.
   # CCACHE_BASEDIR: so that the compiler cache serves the next build, which is in another folder.
-  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT CCACHE_BASEDIR="$source" \
+  # PATH: those releases need Debian's compilers.
+  env -u MAKEFLAGS -u MAKELEVEL -u VARIANT PATH="/usr/bin:$PATH" CCACHE_BASEDIR="$source" \
     make -C "$source" --no-print-directory SAN= DEBUG= DEPS= "$@"
   mkdir -p "$(dirname "$kept")"
   strip -o "$kept.$$" "$source/$1"

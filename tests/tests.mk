@@ -9,11 +9,11 @@ export NAME
 # Sanitizers make frames several times larger, and tests nest input to its limit.
 STACK := $(if $(SAN),ulimit -s 65536 &&)
 
-# Catch2's main is the same in all variants: sanitized it would take minutes.
-CATCH := build/catch$(if $(CROSS),-$(ARCH))/main.o
+# Catch2's main is the same in all variants of a compiler: sanitized it would take minutes.
+CATCH := build/catch-$(COMPILER)/main.o
 $(CATCH): tests/main.cpp tests/support/skip.h | $(DEPS)
 	@mkdir -p $(@D)
-	$(Q)$(CCACHE) $(CROSS)g++ -std=c++20 -O0 -I. -idirafter tests/catch3 -c $< -o $@
+	$(Q)$(CCACHE) $(COMPILER) -std=c++23 -O0 -I. -idirafter tests/catch3 -c $< -o $@
 
 # ---- unit tests ----
 # Each part links only what it may use, so the linker too proves `core` pure.
@@ -99,7 +99,7 @@ $(foreach folder,$(sort jobs $(ONLY)),$(eval $(call integration_program,$(folder
 RELEASED := build/nomad-ace2b1f1
 RELEASE_04 := build/nomad-35355046
 RELEASE_03 := build/nomad-9427ee0e
-$(RELEASED) $(RELEASED)-optimized $(RELEASE_04) $(RELEASE_03): | $(DEPS)
+$(RELEASED) $(RELEASED)-optimized $(RELEASE_04) $(RELEASE_03): | deps
 	@tests/released.sh $(@:build/nomad-%=%) $@
 # Each of these builds uses all processors.
 $(RELEASE_04): | $(RELEASED)
@@ -230,7 +230,7 @@ dist-test: dist
 install-test: deb
 	@tests/fresh_machine.sh 12 tests/dist/installed.sh package \
 	  3<"$$(ls -t $(DIST)/*_$(ARCH).deb | head -n 1)"
-	@tests/fresh_machine.sh 12 tests/dist/installed.sh clone
+	@tests/fresh_machine.sh --tools 12 tests/dist/installed.sh clone
 
 # ---- fuzzing ----
 

@@ -5,7 +5,10 @@
 #include <exception>
 #include <limits>
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"  // Debian 12's Abseil includes <ciso646>
 #include <absl/time/internal/cctz/include/cctz/time_zone.h>
+#pragma GCC diagnostic pop
 #include <cctype>
 
 namespace core::cron {

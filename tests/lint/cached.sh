@@ -8,7 +8,7 @@ source=$2
 shift 2
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/nomad-cpp/lint
 # Without system headers (-nostdinc -MG) this takes a few milliseconds. The first two words are "x: SOURCE".
-included=$(g++ -xc++ -std=c++20 -w -I. -nostdinc -MM -MG -MT x "$source" | tr -s ' \\\n' '\n' | tail -n +3 |
+included=$(g++ -xc++ -std=c++23 -w -I. -nostdinc -MM -MG -MT x "$source" | tr -s ' \\\n' '\n' | tail -n +3 |
   grep -E '^(core|store|net|agent|cli|tests)/' || true)
 # shellcheck disable=SC2086  # no file here has a space in its name
 digest=$({ echo "$key"; cat compile_flags.txt "$source" $included; } | sha256sum | cut -c1-40)

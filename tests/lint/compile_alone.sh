@@ -5,7 +5,7 @@
 set -eu
 folder=$1
 source=$2
-included=$(g++ -xc++ -std=c++20 -w -I. -nostdinc -M -MG "$source" | tr -s ' \\\n' '\n')
+included=$(g++ -xc++ -std=c++23 -w -I. -nostdinc -M -MG "$source" | tr -s ' \\\n' '\n')
 includes() { echo "$included" | grep -qxF "$1"; }
 
 headers=
@@ -15,7 +15,9 @@ for header in agent/http/api.h core/server/commands/command.h core/model/view.h 
 done
 # Other users of Catch2 configure it with macros first.
 case $source in *_test.cpp) ! includes catch2/catch.hpp || headers="$headers catch2/catch.hpp" ;; esac
-[ -n "$headers" ] || exec clang++ @compile_flags.txt -w -fsyntax-only "$source"
+# See WITH_RAPIDJSON in .make/flags.mk.
+! includes rapidjson/document.h || exec clang++-22 @compile_flags.txt -w -fdelayed-template-parsing -fsyntax-only "$source"
+[ -n "$headers" ] || exec clang++-22 @compile_flags.txt -w -fsyntax-only "$source"
 
 common=$folder/$(echo "$headers" | tr '/ ' '-')
 (
@@ -23,6 +25,6 @@ common=$folder/$(echo "$headers" | tr '/ ' '-')
   [ ! -e "$common.pch" ] || exit 0
   # shellcheck disable=SC2086  # a list
   printf '#include "%s"\n' $headers >"$common"
-  clang++ @compile_flags.txt -w -fpch-instantiate-templates -x c++-header "$common" -o "$common.pch"
+  clang++-22 @compile_flags.txt -w -fpch-instantiate-templates -x c++-header "$common" -o "$common.pch"
 ) 9>"$common.lock"
-exec clang++ @compile_flags.txt -w -include-pch "$common.pch" -fsyntax-only "$source"
+exec clang++-22 @compile_flags.txt -w -include-pch "$common.pch" -fsyntax-only "$source"

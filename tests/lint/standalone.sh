@@ -3,7 +3,7 @@
 # Each source compiles by itself, without its group and the build's precompiled headers. A file that has passed is
 # compiled again only after a change that reaches it. FILES=core/raft picks a folder.
 cd "$(dirname "$0")/../.." || exit 1
-tests/deps.sh clang || exit 1
+tests/deps.sh clang-22 || exit 1
 scratch=$(mktemp -d)
 failures=$scratch/failures
 trap 'rm -rf "$scratch"' EXIT

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // Linked only into the program of `make dist`: fmt's compiled part, time zones for hosts without tzdata, and
 // the functions that glibc has only after 2.34.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"  // Debian 12's Abseil includes <ciso646>
 #include <absl/time/internal/cctz/include/cctz/zone_info_source.h>
+#pragma GCC diagnostic pop
 #include <dlfcn.h>
 #include <fmt/format-inl.h>
 #include <link.h>
