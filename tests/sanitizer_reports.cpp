@@ -3,7 +3,6 @@
 // environment, and the agent replaces those that die. So reports also go to a file, if a scenario has made
 // it.
 #include <fcntl.h>
-#include <pthread.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -26,14 +25,3 @@ const char* default_options() {
   return "detect_leaks=0:handle_abort=1:quarantine_size_mb=64:malloc_context_size=12:"
          "allocator_release_to_os_interval_ms=-1";
 }
-
-// Before clang 18, the sanitizer's allocator does not prepare for a fork, as glibc's does.
-#ifdef SANITIZED
-#if __has_feature(address_sanitizer) && __clang_major__ < 18
-void lock_allocator() asm("_ZN6__lsan13LockAllocatorEv");
-void unlock_allocator() asm("_ZN6__lsan15UnlockAllocatorEv");
-[[gnu::constructor]] static void prepare_forks() {
-  ::pthread_atfork(lock_allocator, unlock_allocator, unlock_allocator);
-}
-#endif
-#endif
