@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <tuple>
 #include <utility>
 
 #include "net/uv/error.h"
@@ -134,7 +135,7 @@ void Lookups::start(const std::string& host) {
       },
       question.get());
   if (status != 0) return desk_->put(host, error_from(-status, "lookup " + host));
-  (void)question.release();  // the thread deletes it
+  std::ignore = question.release();  // the thread deletes it
   pthread_detach(thread);
 }
 
