@@ -3,6 +3,8 @@
 import glob
 import os
 import pathlib
+import platform
+import re
 import shutil
 import subprocess
 import tempfile
@@ -81,3 +83,10 @@ def install(names: list[str]) -> str:
             hint = f', and Debian does not package it; install micromamba, or name the program in OFFICIAL_{name.upper()}'
             return f'{name} is not installed' + (hint if name in CONDA else '')
     return ''
+
+
+def libraries(*files: str | pathlib.Path) -> list[str]:
+    """Those of Debian, which load in any root. This machine may prefer those of a newer GCC, in another folder."""
+    environment = {**os.environ, 'LD_LIBRARY_PATH': f'/lib/{platform.machine()}-linux-gnu'}
+    said = subprocess.run(['ldd', *files], env=environment, capture_output=True, text=True).stdout
+    return sorted(set(re.findall(r'(/\S+) \(0x', said)))

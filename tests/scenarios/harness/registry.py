@@ -9,7 +9,6 @@ import os
 import pathlib
 import platform
 import re
-import subprocess
 import tarfile
 import threading
 import urllib.error
@@ -65,8 +64,7 @@ def installed(*paths: str) -> list[bytes]:
     """Two layers: the libraries of these programs and folders, and they themselves."""
     files = [file for path in map(pathlib.Path, paths) for file in ([path] if path.is_file() else path.rglob('*'))
              if file.is_file() and not re.search('bitcode|llvm|/man/', str(file))]
-    needs = subprocess.run(['ldd', *(file for file in files if os.access(file, os.X_OK))], capture_output=True, text=True).stdout
-    libraries = sorted(map(pathlib.Path, set(re.findall(r'(/\S+) \(0x', needs))))
+    libraries = list(map(pathlib.Path, programs.libraries(*(file for file in files if os.access(file, os.X_OK)))))
     return [with_parents([entry(str(file)[1:], file.read_bytes()) for file in group]) for group in (libraries, files)]
 
 

@@ -51,7 +51,7 @@ def old_command(machine: Machine, words: str) -> str:
 
 
 def small_root(postgres: str) -> str:
-    libraries = re.findall(r'(/\S+) \(0x', host.shell(f'ldd {postgres}/postgres {postgres}/initdb'))
+    libraries = programs.libraries(f'{postgres}/postgres', f'{postgres}/initdb')
     paths = {*libraries, os.path.dirname(postgres), '/usr/share/postgresql', '/usr/share/zoneinfo', '/etc/passwd'}
     return ', '.join([f'"{host.WORK}/tools" = "/bin"', *(f'"{os.path.realpath(path)}" = "{path}"' for path in sorted(paths))])
 
