@@ -123,7 +123,7 @@ def kinds(results: Results) -> None:
     write('standby')
     host.until('the standby has it', lambda: 'standby' in host.shell(f'cat {standby.disk_of(second.name)}/.pool/received/*/*/*/other || true'))
     next_moment(second)
-    chosen['standby'] = ['-copy', copies(api, 'rows', 'standby')[0]['ID']]
+    chosen['standby'] = ['-copy', host.until('the standby has reported', lambda: copies(api, 'rows', 'standby'))[0]['ID']]
     host.until('the SQL view has the same copies', lambda: same_in_sql(api))
     for kind, flags in reversed(chosen.items()):  # the standby first, since it follows the restores
         succeeds(api, 'volume', 'export', 'rows', *flags, '-path', 'up/logo', host.WORK / kind)
