@@ -152,6 +152,9 @@ export CCACHE_BASEDIR := $(CURDIR)
 
 ifneq ($(VARIANT),sanitized)
 WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
+# Also empty on a new machine, where clang is not installed yet.
+NEW_LIBRARY := $(shell $(COMPILER) -v 2>&1 | grep 'Selected GCC.*/1[3-9]')
+WARN += $(if $(NEW_LIBRARY),,--warning-suppression-mappings=.make/library_warnings.txt)
 ifeq ($(VARIANT),quick)
 GROUPS := -v depth=1 -v most=160 -v test_depth=4 -v most_tests=64
 OPT := -O0 -fno-addrsig
