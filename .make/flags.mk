@@ -6,8 +6,8 @@
 #   debug      clang -O0 -g, in small groups of files: the edit loop
 #   sanitized  clang with the sanitizers that SAN names
 #
-# Debian has no GCC 16. It has this clang, so the other variants need only its
-# packages. The cross compiler is Debian's too.
+# Debian has no GCC 16, so the other variants need only its packages. The cross
+# compiler is Debian's too.
 
 comma := ,
 SAN ?=
@@ -138,9 +138,16 @@ PCH_test := $(PCH_BASE) catch2/catch.hpp
 PROFILES := fast small catching test mutable
 
 else ifneq ($(filter quick debug sanitized,$(VARIANT)),)
-COMPILER := clang++-22
-CC := $(CCACHE) clang-22
-COMPILER_PACKAGES := clang-22 lld-22 $(if $(SAN),libclang-rt-22-dev)
+# Debian 12 has version 22 only among its security updates.
+CLANG := $(if $(shell command -v clang++-22),22,19)
+COMPILER := clang++-$(CLANG)
+CC := $(CCACHE) clang-$(CLANG)
+COMPILER_PACKAGES := clang-$(CLANG) lld-$(CLANG) \
+  $(if $(SAN),libclang-rt-$(CLANG)-dev)
+# One version cannot read the other's precompiled headers.
+FLAG_FILES += $(OUT)/$(COMPILER).used
+$(OUT)/$(COMPILER).used:
+	@mkdir -p $(@D) && rm -f $(@D)/*.used && touch $@
 DEPS := deps
 LINK := -fuse-ld=lld
 LENIENT := -fdelayed-template-parsing -Wno-delayed-template-parsing-in-cxx20
@@ -152,9 +159,10 @@ export CCACHE_BASEDIR := $(CURDIR)
 
 ifneq ($(VARIANT),sanitized)
 WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
-# Also empty on a new machine, where clang is not installed yet.
+# Debian 12's std::stable_sort calls a function that its library has deprecated.
+# This is also empty on a new machine, where clang is not installed yet.
 NEW_LIBRARY := $(shell $(COMPILER) -v 2>&1 | grep 'Selected GCC.*/1[3-9]')
-WARN += $(if $(NEW_LIBRARY),,--warning-suppression-mappings=.make/library_warnings.txt)
+WARN += $(if $(NEW_LIBRARY),,-Wno-deprecated-declarations)
 ifeq ($(VARIANT),quick)
 GROUPS := -v depth=1 -v most=160 -v test_depth=4 -v most_tests=64
 OPT := -O0 -fno-addrsig
