@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: MPL-2.0
 """The owner's commands and the faults. Each runs up to its `yield` beside the other action of its round, and is then put right alone."""
 import dataclasses
+import json
+import pathlib
 import random
+import re
 import time
 from collections.abc import Callable, Iterator
 
@@ -9,14 +12,16 @@ import applications
 from features.network.five_hosts import until
 from harness import host
 from ledger import Span
-from observers import NamedLosses
+from observers import NamedLosses, moment
 from premises import Host, Premises
-from tenants import Tenant
+from repository import Repository
+from tenants import BAD, Tenant
 
 
 @dataclasses.dataclass
 class Turn:
     premises: Premises
+    repository: Repository
     losses: NamedLosses
     full_disks: list[Span]
     tenant: Tenant
@@ -32,17 +37,61 @@ class Turn:
 Action = Callable[[Turn], Iterator[None]]
 
 
-def deploy(turn: Turn, command: str = 'nomad compose up') -> Iterator[None]:
+def deploy(turn: Turn, command: str = 'nomad compose up', folder: pathlib.Path | None = None) -> Iterator[None]:
     turn.tenant.save()
-    code, _ = turn.premises.type(command, turn.tenant.owner.folder)
+    code, _ = turn.premises.type(command, folder or turn.tenant.owner.folder)
     yield
     if code != 0:
         turn.premises.insist('nomad compose up', turn.tenant.owner.folder)
 
 
-def update(turn: Turn) -> Iterator[None]:
+def edit(turn: Turn) -> Tenant:
     turn.tenant.updates += 1
+    turn.tenant.save()
+    return turn.tenant
+
+
+def update(turn: Turn) -> Iterator[None]:
+    edit(turn)
     yield from deploy(turn)
+
+
+def checkout(turn: Turn) -> Iterator[None]:
+    yield from deploy(turn, folder=edit(turn).check_out())
+
+
+def two_ups(turn: Turn) -> Iterator[None]:
+    both = [deploy(turn, folder=edit(turn).check_out()) for _ in range(2)]
+    applications.side_by_side(next, both)
+    yield
+    for one in both:
+        next(one, None)
+
+
+def bad_release(turn: Turn) -> Iterator[None]:
+    """The owner does nothing about it."""
+    turn.premises.type('nomad compose up', turn.tenant.check_out_bad())
+    yield
+    until(f'the bad release of {turn.tenant.name} is gone', lambda: BAD not in json.dumps(turn.premises.ask(f'/v1/job/{turn.tenant.name}')), 600)
+
+
+def push(turn: Turn) -> Iterator[None]:
+    edit(turn)
+    commit = turn.repository.push('main')
+    yield
+    turn.repository.await_deployment('main', commit)
+
+
+def preview(turn: Turn) -> Iterator[None]:
+    """Its owner deletes the orders, which production must keep."""
+    branch = f'try-{turn.dice.randrange(10 ** 6)}'
+    commit, name = turn.repository.push(branch), f'{turn.tenant.name}--{branch}'
+    yield
+    turn.repository.await_deployment(branch, commit)
+    said = turn.premises.insist(f'nomad compose -namespace {name} -p {name} exec -T web django-admin shell -c '
+                                '"from shop.models import Order; print(Order.objects.all().delete()[0], \'orders\')"')
+    assert re.search(r'^[1-9]\d* orders$', said, re.M), f'the preview has no copy of the orders: {said}'
+    turn.repository.delete(branch)
 
 
 def rename(turn: Turn) -> Iterator[None]:
@@ -51,8 +100,8 @@ def rename(turn: Turn) -> Iterator[None]:
 
 
 def revert(turn: Turn) -> Iterator[None]:
-    versions = [one['Version'] for one in turn.premises.ask(f'/v1/job/{turn.tenant.name}/versions')['Versions']]
-    yield from deploy(turn, f'nomad job revert {turn.tenant.name} {turn.dice.choice(versions[1:3])}')
+    versions = [one['Version'] for one in turn.premises.ask(f'/v1/job/{turn.tenant.name}/versions')['Versions'] if BAD not in json.dumps(one)]
+    yield from deploy(turn, f'nomad job revert {turn.tenant.name} {turn.dice.choice(versions[1:3] or versions)}')
 
 
 def move(turn: Turn) -> Iterator[None]:
@@ -69,6 +118,19 @@ def restore(turn: Turn) -> Iterator[None]:
     turn.losses.restored.add(turn.volume)
     turn.premises.type(f'nomad volume restore {turn.volume} {turn.dice.choice(["", turn.machine.name])}')
     yield
+
+
+def rewind(turn: Turn) -> Iterator[None]:
+    """A restore to a moment. It excuses the writes after the copy that it names."""
+    turn.losses.restored.add(turn.volume)  # the copy may be a backup
+    code, said = turn.premises.type(f'nomad volume restore {turn.volume} -at {turn.dice.choice((15, 30, 60))}s')
+    ended = time.time()
+    yield
+    if code != 0:
+        until('the restore has ended', turn.premises.is_idle)
+        ended = time.time()
+    if named := re.search(r'switching to .* of (\d{4}-\S+ [\d:]+)', said):
+        turn.losses.add(turn.volume, 'restore', Span(moment(named[1]), ended))
 
 
 def drain(turn: Turn) -> Iterator[None]:
@@ -99,6 +161,13 @@ def kill(turn: Turn) -> Iterator[None]:
 
 def reboot(turn: Turn) -> Iterator[None]:
     turn.machine.power_off()
+    turn.last()
+    turn.machine.boot()
+    yield
+
+
+def shutdown(turn: Turn) -> Iterator[None]:
+    turn.machine.shut_down()
     turn.last()
     turn.machine.boot()
     yield
@@ -141,6 +210,8 @@ def loss(turn: Turn) -> Iterator[None]:
     premises.replace(turn.machine)
 
 
-COMMANDS: list[Action] = [update, rename, revert, move, backup, restore, drain, removal]
-FAULTS: list[Action] = [kill, reboot, partition, full_disk, loss]
-END_THE_AGENT = {removal, kill, reboot, loss}
+COMMANDS: list[Action] = [update, checkout, two_ups, bad_release, push, preview, rename, revert, move, backup, restore, rewind, drain, removal]
+FAULTS: list[Action] = [kill, reboot, shutdown, partition, full_disk, loss]
+END_THE_AGENT = {removal, kill, reboot, shutdown, loss}
+MAY_LOSE_WRITES = {restore, rewind, *FAULTS} - {shutdown}
+OF_THE_SHOP = {push, preview, rewind}  # only it has a repository and snapshots

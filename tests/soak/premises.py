@@ -13,8 +13,9 @@ from typing import Any
 import applications
 import journal
 import official
+from features.maintenance.reboots import END_TASKS
 from features.network.five_hosts import until
-from features.volumes import failover
+from features.volumes import failover, snapshots
 from features.volumes.backups import S3_KEYS
 from harness import acme, host, programs
 from harness.machines import SWITCH, join_command
@@ -46,11 +47,33 @@ class Host(failover.Host):
         assert self.agent
         return int(pathlib.Path(f'/proc/{self.agent.pid}/task/{self.agent.pid}/children').read_text())
 
-    def restart_agent(self) -> None:
+    def stop_agent(self) -> None:
         assert self.agent
         os.kill(self.agent_pid(), signal.SIGTERM)
         self.agent.wait(60)
+
+    def restart_agent(self) -> None:
+        self.stop_agent()
         self.start_agent()
+
+    def shut_down(self) -> None:
+        """In the order of the package's units."""
+        self.ok(snapshots.hand_over_command())
+        self.stop_agent()
+        self.ok(END_TASKS)
+        self.power_off()
+
+    def allow(self) -> None:
+        """Builds, and reboots by the cluster."""
+        self.write('bin/reboot', f'#!/bin/sh\ntouch {self.home}/reboots\n')
+        self.ok('chmod +x bin/reboot; nomad node allow builds; nomad node allow maintenance')
+
+    def reboot_if_asked(self) -> bool:
+        if asked := (self.home / 'reboots').exists():
+            (self.home / 'reboots').unlink()
+            self.shut_down()
+            self.boot()
+        return asked
 
     def enrol(self, command: str) -> str:
         printed = self.set_up(command)
@@ -81,9 +104,9 @@ class Premises:
         self.insist('nomad operator scheduler set-config -scheduler-algorithm spread')
         self.insist(INGRESS)
 
-    def type(self, command: str, folder: pathlib.Path | None = None) -> tuple[int, str]:
+    def type(self, command: str, folder: pathlib.Path | None = None, seconds: int = COMMAND_SECONDS_MAX) -> tuple[int, str]:
         began = time.time()
-        code, said = self.laptop.run(f'cd {folder or "."}; timeout {COMMAND_SECONDS_MAX} {command}')
+        code, said = self.laptop.run(f'cd {folder or "."}; timeout {seconds} {command}')
         with open(host.WORK / 'commands.log', 'a') as log:
             log.write(f'{journal.clock(began)} {folder.name if folder else ""}$ {command}\n{said}{journal.clock(time.time())} exit code {code}\n')
         if code != 0:
@@ -119,6 +142,7 @@ class Premises:
         """The new machine has the address of the old one."""
         new = self.machines[self.machines.index(old)] = Host(next(self.names), old.number, programs.OURS)
         self.join(new)
+        new.allow()
 
     @contextlib.contextmanager
     def cut_off(self, machine: Host) -> Iterator[None]:

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MPL-2.0
 """The course of a soak: a deployment on the last release, the upgrade, and rounds of one or two actions with an audit after each."""
 import collections
+import concurrent.futures
+import contextlib
 import json
 import os
 import random
@@ -25,6 +27,7 @@ from harness import programs
 from harness.scenario import Results, Scenario
 from observers import NamedLosses, Pager, Visitor, moment, use_of
 from premises import INGRESS, Premises
+from repository import Repository
 
 SECONDS = 60 * int(os.environ.get('MINUTES') or 60)
 WITH_STANDBY = 'shop_pgdata'
@@ -92,13 +95,37 @@ class Soak:
             self.audit(f'the upgrade of {machine.name}')
         journal.note(f'{sum(one.ledger.failed for one in self.visitors) - failed} requests have failed during the upgrade of the agents')
         self.premises.laptop.install(programs.OURS)
+        for machine in self.premises.machines:
+            machine.allow()
         self.premises.insist(f'{INGRESS} -keep-on-drain')
-        self.tenants['shop'].volumes['pgdata'] = tenants.BACKUP | tenants.STANDBY
+        self.tenants['shop'].volumes['pgdata'] = tenants.BACKUP | tenants.STANDBY | tenants.SNAPSHOTS
         for tenant in self.tenants.values():
             tenant.updates += 1
             tenant.save()
         self.deploy_all()
         self.settle('the first update')
+        self.repository = Repository(self.premises, self.tenants['shop'])
+        self.settle('the first push')
+
+    @contextlib.contextmanager
+    def losing_nothing(self, what: str) -> Iterator[None]:
+        """Not even a failover that names its loss is an excuse."""
+        def named() -> set[tuple[str, str]]:
+            return {write for one in self.visitors for write in one.ledger.named}
+        before = named()
+        yield
+        self.check(named() == before, f'{what} has lost {sorted(named() - before)}')
+
+    def reboot_all(self) -> None:
+        """Before the rounds, since it also ends the agent whose leaks are to add up."""
+        journal.note('cluster reboot')
+        rebooted = []
+        with self.losing_nothing('cluster reboot'), concurrent.futures.ThreadPoolExecutor() as pool:
+            command = pool.submit(self.premises.type, 'nomad cluster reboot -yes', seconds=1100)
+            while not concurrent.futures.wait([command], 0.2).done:
+                rebooted += [one.name for one in self.premises.machines if one.reboot_if_asked()]
+            self.check(command.result()[0] == 0 and len(rebooted) == len(self.premises.machines), f'cluster reboot has rebooted {rebooted}')
+            self.settle('cluster reboot')
 
     def fail_over(self) -> None:
         """The seed may never choose this. Here the loss is bounded by the policy, whatever the failover names."""
@@ -121,7 +148,7 @@ class Soak:
         """The actions of a round meet at one volume, and mostly at its machine."""
         premises, homes = self.premises, self.premises.homes()
         machines = [one for one in premises.machines if one is not premises.veteran or actions.END_THE_AGENT.isdisjoint(chosen)]
-        volume = dice.choice([*self.volumes, WITH_STANDBY])
+        volume = dice.choice([*self.volumes, WITH_STANDBY]) if actions.OF_THE_SHOP.isdisjoint(chosen) else WITH_STANDBY
         if homes[volume] not in machines and dice.random() < 0.8:
             premises.type(f'nomad volume move {volume}')
             homes = premises.homes()
@@ -130,7 +157,8 @@ class Soak:
             targets[1] = targets[0]
         elif len(set(chosen) & set(actions.FAULTS)) == 2:
             targets[1] = dice.choice([one for one in machines if one is not targets[0]])
-        return [Turn(premises, self.losses, self.full_disks, self.volumes[volume], volume, one, random.Random(dice.random())) for one in targets]
+        return [Turn(premises, self.repository, self.losses, self.full_disks, self.volumes[volume], volume, one, random.Random(dice.random()))
+                for one in targets]
 
     def play(self, number: int, chosen: list[Action]) -> None:
         dice = random.Random(f'{journal.SEED}/{number}')
@@ -148,7 +176,8 @@ class Soak:
         for action in sorted(chosen, key=list(ACTIONS.values()).index, reverse=True):  # machines before projects
             next(running[action], None)
             self.done[action.__name__] += 1
-        self.settle(f'round {number}')
+        with self.losing_nothing(f'round {number}') if actions.MAY_LOSE_WRITES.isdisjoint(chosen) else contextlib.nullcontext():
+            self.settle(f'round {number}')
 
     def settle(self, what: str) -> None:
         for machine in self.premises.machines:
@@ -214,6 +243,7 @@ class Soak:
         try:
             self.upgrade()
             if not ROUNDS:
+                self.reboot_all()
                 self.fail_over()
             for number, chosen in enumerate(plan(random.Random(journal.SEED)), 1):
                 if time.time() > self.began + SECONDS:
@@ -232,5 +262,6 @@ def soak(results: Results) -> None:
         journal.keep_logs()
 
 
-NEEDS = [*(name for name in applications.NEEDS if name not in ('dockerd', 'docker-compose')), *standby.NEEDS, 'last-release', 'minio', 'restic', 'traefik', 'lego']
+NEEDS = [*(name for name in applications.NEEDS if name not in ('dockerd', 'docker-compose')), *standby.NEEDS, 'last-release', 'minio', 'restic', 'traefik', 'lego',
+         'buildah', 'sshd', 'pgrep']
 SCENARIO = Scenario('soak', NEEDS, soak, lambda: standby.lacks_pool() or debian_root.build() or journal.begin(), SECONDS + 3600)

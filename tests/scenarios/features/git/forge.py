@@ -59,6 +59,7 @@ volumes:
   data:
     x-snapshots: {{every: 1h}}
 """
+UNFINISHED = ('running', 'interrupted,', 'waits')  # how the states of such a run begin
 SCHEMA = 'CREATE TABLE IF NOT EXISTS orders (item text);\n'
 
 
@@ -170,7 +171,7 @@ class Site:
         """Waits for the end of the commit's run."""
         def ended() -> str:
             one = self.branch(branch)
-            return '' if not one or one['Commit']['ID'] != commit or one['State'].startswith(('running', 'interrupted,', 'waits')) else str(one['State'])
+            return '' if not one or one['Commit']['ID'] != commit or one['State'].startswith(UNFINISHED) else str(one['State'])
         try:
             return str(host.until(f'the run of {commit[:8]} ends', ended, 400))
         except TimeoutError as error:

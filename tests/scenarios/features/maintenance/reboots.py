@@ -50,8 +50,8 @@ volumes:
     x-standby: { every: 10s }
 """
 # What systemd does at a shutdown: it stops the agent, and then nomad-tasks.service ends the tasks.
-SHUTDOWN = """pkill -xf '.*nomad cluster .*-foreground.*'; while pgrep -f '[n]omad agent' >/dev/null; do sleep 0.1; done
-    pkill -x nomad-executor || true; while pgrep -x -r R,S,D nomad-executor >/dev/null; do sleep 0.1; done"""
+END_TASKS = 'pkill -x nomad-executor || true; while pgrep -x -r R,S,D nomad-executor >/dev/null; do sleep 0.1; done'
+SHUTDOWN = f"pkill -xf '.*nomad cluster .*-foreground.*'; while pgrep -f '[n]omad agent' >/dev/null; do sleep 0.1; done; {END_TASKS}"
 
 
 class Host(failover.Host, WithOwnProgram):

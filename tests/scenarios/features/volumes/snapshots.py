@@ -181,13 +181,17 @@ def deployments(results: Results) -> None:
     results.check('schema-2' not in lines(folder(api, 'shop_data')), 'the revert has kept the migrated data')
 
 
-def shut_down(api: Member, node: Member) -> None:
-    """Runs the command of nomad-handover.service as systemd would at a shutdown, and then ends the agent."""
+def hand_over_command() -> str:
+    """The command of nomad-handover.service, as systemd would run it at a shutdown."""
     unit = (programs.ROOT / 'agent/package/nomad-handover.service').read_text().replace('\\\n', '').replace('$$', '$')
     command = next(line for line in unit.splitlines() if line.startswith('ExecStop=')).removeprefix('ExecStop=')
-    (host.WORK / 'bin').mkdir(exist_ok=True)
-    host.write('bin/systemctl', '#!/bin/sh\n[ "$1" = is-active ] || echo stopping\n').chmod(0o755)
-    host.shell(f'PATH={host.WORK}/bin:{os.environ["PATH"]}; ' + command.replace('standbys.*', f'standbys.{node_of(api, node)["ID"]}'))
+    (host.WORK / 'stopping').mkdir(exist_ok=True)
+    host.write('stopping/systemctl', '#!/bin/sh\n[ "$1" = is-active ] || echo stopping\n').chmod(0o755)
+    return f'PATH={host.WORK}/stopping:{os.environ["PATH"]}; {command}'
+
+
+def shut_down(api: Member, node: Member) -> None:
+    host.shell(hand_over_command().replace('standbys.*', f'standbys.{node_of(api, node)["ID"]}'))
     node.stop()
 
 
