@@ -97,6 +97,7 @@ def start_servers() -> None:
           -keyout forge/tls.key -out forge/tls.crt 2>/dev/null""")
     host.start('sshd', '/usr/sbin/sshd', '-D', '-e', '-f', host.write('sshd_config', f"""ListenAddress {SWITCH}:2222
         HostKey {host.WORK}/forge/host_key\nAuthorizedKeysFile {host.WORK}/forge/authorized_keys\nStrictModes no\nPidFile none
+        SetEnv HOME={host.WORK}/forge  # or bash would run the .bashrc of this machine's root
         PasswordAuthentication no\nUsePAM yes\nAcceptEnv GIT_PROTOCOL\nForceCommand git-shell -c "$SSH_ORIGINAL_COMMAND"\n"""))
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(host.WORK / 'forge/tls.crt', host.WORK / 'forge/tls.key')
