@@ -77,7 +77,7 @@ def mutant_steps() -> list[Step]:
 def all_steps() -> list[Step]:
     """Long builds are steps of their own, before the steps that use them."""
     return [
-        make('build', 'all', '--tools'), make('build-released', 'released'), make('build-tests', 'test-programs'),
+        make('build', 'all'), make('build-released', 'released'), make('build-tests', 'test-programs'),
         make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
         make('build-release-0.3', 'released-0.3'), make('release-0.3', 'test-0.3'),
         suite('real', 'test-real'), suite('soak', 'soak'),
