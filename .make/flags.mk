@@ -6,7 +6,7 @@
 #   debug      clang -O0 -g, in small groups of files: the edit loop
 #   sanitized  clang with the sanitizers that SAN names
 #
-# Debian has no GCC 16, so the other variants need only its packages. The cross
+# Debian has no GCC 16. The other variants need only its packages, and the cross
 # compiler is Debian's too.
 
 comma := ,
