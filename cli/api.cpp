@@ -331,8 +331,8 @@ core::Result<Reply> Api::send(Method method, std::string_view path, std::string 
   for (const auto& [name, value] : headers) outgoing.headers.set(name, value);
   outgoing.body = std::move(body);
   const auto shown = method_name(method) + " \"" + address_ + outgoing.target + "\": ";
-  if (!fetcher_) fetcher_ = std::make_shared<net::http::Fetcher>();
-  auto response = with_retries([&] { return fetcher_->fetch(url, outgoing); });
+  auto& fetcher = *fetcher_ ? **fetcher_ : fetcher_->emplace();
+  auto response = with_retries([&] { return fetcher.fetch(url, outgoing); });
   if (!response.ok()) return Error{Errc::unavailable, shown + response.error().detail};
   if (method == Method::get && falls_back(response->status)) return get(path, std::move(parameters), headers);
   const bool conflict = response->status == 409 &&

@@ -6,6 +6,7 @@
 #include <functional>
 #include <istream>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -144,8 +145,10 @@ class Api {
   bool token_is_stored_ = false, server_name_is_stored_ = false;
   std::string basic_;  // "user:password" for a proxy before the agent; empty: none
   net::tls::ClientOptions tls_options_;
-  net::tls::ContextPtr tls_;                             // null: the address is not https
-  mutable std::shared_ptr<net::http::Fetcher> fetcher_;  // null until the first request
+  net::tls::ContextPtr tls_;  // null: the address is not https
+  // Shared with all copies of this object, also those from before its first request. Empty until then.
+  using LazyFetcher = std::optional<net::http::Fetcher>;
+  std::shared_ptr<LazyFetcher> fetcher_ = std::make_shared<LazyFetcher>();
 };
 
 // The error for a status other than 200 and 204; see Api::get().
