@@ -18,6 +18,11 @@ struct NetworkCheck final : SetupStep {
   net::uv::Lifetime lifetime;
 };
 
+bool has_plugins(const std::optional<fw::Endpoint>& endpoint) {
+  using enum fw::Endpoint::Origin;
+  return endpoint && endpoint->origin != bridge && endpoint->origin != cluster;
+}
+
 }  // namespace
 
 net::uv::Worker& NetworkManager::worker() {
@@ -38,8 +43,10 @@ void NetworkManager::begin(const std::set<core::AllocId>& going_on) {
 void NetworkManager::release(const core::AllocId& alloc) {
   connected_.erase(alloc);
   guarded_.erase(alloc);
+  const bool beside = without_plugins_.erase(alloc) > 0 || removing_.contains(alloc);
   if (may_have_one_.erase(alloc) == 0) return;
   detach(alloc);
+  if (beside) return remove_beside(alloc);
   remove([networks = networks_, alloc] { return networks->take_down(alloc); });
 }
 
@@ -47,13 +54,38 @@ void NetworkManager::detach(const core::AllocId& alloc) {
   if (auto* firewall = networks_->firewall()) firewall->detach(alloc.text);
 }
 
+void NetworkManager::warn_if_failed(const core::Status& removal) {
+  if (!removal.ok())
+    LOG(log_, warn, "cannot remove a network; will retry at the next start", {"error", removal.error()});
+}
+
 void NetworkManager::remove(std::function<core::Status()> job) {
-  const auto told = lifetime_.guard([this](const core::Status& done) {
-    if (!done.ok())
-      LOG(log_, warn, "cannot remove a network; will retry at the next start", {"error", done.error()});
-  });
-  if (const auto submitted = worker().submit(std::move(job), told); !submitted.ok())
-    LOG(log_, warn, "cannot remove a network", {"error", submitted.error()});
+  warn_if_failed(worker().submit(
+      std::move(job), lifetime_.guard([this](const core::Status& removed) { warn_if_failed(removed); })));
+}
+
+void NetworkManager::remove_beside(const core::AllocId& alloc) {
+  if (!remover_)
+    remover_ = std::make_unique<net::uv::Worker>(
+        loop_, net::uv::Worker::Options{.name = "network-removal", .queue_max = kJobsMax});
+  const auto submitted =
+      remover_->submit([networks = networks_, alloc] { return networks->take_down(alloc); },
+                       lifetime_.guard([this, alloc](const core::Status& removed) {
+                         removing_.erase(removing_.find(alloc));
+                         warn_if_failed(removed);
+                       }));
+  if (submitted.ok()) removing_.insert(alloc);
+  warn_if_failed(submitted);
+}
+
+void NetworkManager::connect_after_removals(const core::AllocId& alloc, std::function<void()> connect,
+                                            const net::uv::Done<core::Unit>& done) {
+  const auto submitted = remover_->submit(
+      [] { return core::ok_status(); },
+      lifetime_.guard([this, alloc, connect = std::move(connect), done](const core::Status&) {
+        may_have_one_.contains(alloc) ? connect() : done(core::ok_status());
+      }));
+  if (!submitted.ok()) loop_.defer(lifetime_.guard([done, submitted] { done(submitted); }));
 }
 
 void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
@@ -148,6 +180,11 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
   auto told = std::make_shared<core::model::Allocation>(*alloc);  // plugin arguments may contain variables
   told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });
   may_have_one_.insert(alloc->id);
+  without_plugins_.erase(alloc->id);  // its removal must follow this setup
+  std::function<void()> again;        // set only while networks are being removed
+  if (!removing_.empty()) again = [=, this] { connect(alloc, node, region, join, done); };
+  if (removing_.contains(alloc->id)) return connect_after_removals(alloc->id, again, done);
+  const auto redirect = core::client::services::traffic_redirect(*alloc, node);
   const net::uv::Done<core::Unit> finish =
       lifetime_.guard([this, id = alloc->id, made, done](const core::Status& connected) {
         if (connected.ok() && may_have_one_.contains(id)) connected_[id] = *made;
@@ -155,25 +192,30 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
       });
   using Wired = core::Result<std::optional<fw::Endpoint>>;
   const auto submitted = worker().submit(
-      [networks = networks_, told, region, made, join,
-       redirect = core::client::services::traffic_redirect(*alloc, node)]() -> Wired {
+      [networks = networks_, told, region, made, join, redirect]() -> Wired {
         TRY(*made, networks->set_up(*told, region, *made, redirect, join));
         const auto& own = told->shared->networks.front();
         if (own.is_host() || own.mode == core::model::NetworkMode::none) return std::optional<fw::Endpoint>();
         TRY(auto endpoint, networks->required_endpoint(told->id.text));
         return std::optional(std::move(endpoint));
       },
-      lifetime_.guard([this, id = alloc->id, finish](const Wired& wired) {
-        if (!wired.ok()) return finish(core::Status(wired.error()));
-        const auto& endpoint = *wired;
-        if (!endpoint || endpoint->origin != fw::Endpoint::Origin::cluster || !cluster_.joined)
-          return attach(id, endpoint, finish);
-        cluster_.joined(
-            id, endpoint->address.ipv4,
-            lifetime_.guard([this, id, endpoint, finish](const core::Result<JoinCluster>& joined) {
-              joined.ok() ? attach(id, endpoint, finish) : finish(core::Status(joined.error()));
-            }));
-      }));
+      lifetime_.guard(
+          [this, id = alloc->id, finish, again, done, redirects = redirect.has_value()](const Wired& wired) {
+            // The networks that are being removed may have had the last addresses of the subnet.
+            if (!wired.ok() && wired.error().code == core::Errc::no_space && again)
+              return connect_after_removals(id, again, done);
+            if (!wired.ok()) return finish(core::Status(wired.error()));
+            const auto& endpoint = *wired;
+            if (!redirects && !has_plugins(endpoint) && may_have_one_.contains(id))
+              without_plugins_.insert(id);
+            if (!endpoint || endpoint->origin != fw::Endpoint::Origin::cluster || !cluster_.joined)
+              return attach(id, endpoint, finish);
+            cluster_.joined(
+                id, endpoint->address.ipv4,
+                lifetime_.guard([this, id, endpoint, finish](const core::Result<JoinCluster>& joined) {
+                  joined.ok() ? attach(id, endpoint, finish) : finish(core::Status(joined.error()));
+                }));
+          }));
   if (!submitted.ok()) fail(submitted.error());
 }
 

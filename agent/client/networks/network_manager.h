@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // Connects this node's allocations to networks of their own: runs GroupNetworks on a worker, one call at a
 // time, and knows the result for each allocation.
+//
+// A network without plugins is removed on a second worker. The kernel takes some 20 ms to delete a veth pair,
+// and the allocation's replacement would wait for that.
 #pragma once
 
 #include <functional>
@@ -63,7 +66,12 @@ class NetworkManager {
   void attach(const core::AllocId& alloc, const std::optional<fw::Endpoint>& endpoint,
               const net::uv::Done<core::Unit>& done);
   void detach(const core::AllocId& alloc);
+  void warn_if_failed(const core::Status& removal);
+  // Calls `connect` when `remover_` has done its present jobs, unless the allocation is released by then.
+  void connect_after_removals(const core::AllocId& alloc, std::function<void()> connect,
+                              const net::uv::Done<core::Unit>& done);
   void remove(std::function<core::Status()> job);
+  void remove_beside(const core::AllocId& alloc);
 
   net::uv::Loop& loop_;
   std::shared_ptr<const GroupNetworks> networks_;
@@ -73,7 +81,9 @@ class NetworkManager {
   std::map<core::AllocId, TaskNetwork> connected_;
   std::set<core::AllocId> guarded_;          // by our table
   std::set<core::AllocId> may_have_one_;     // also by an earlier agent, or by a setup that has failed
-  std::unique_ptr<net::uv::Worker> worker_;  // null until a group needs a network
+  std::set<core::AllocId> without_plugins_;  // set up, and with no job on `worker_`
+  std::multiset<core::AllocId> removing_;    // by `remover_`
+  std::unique_ptr<net::uv::Worker> worker_, remover_;  // null until they get a job
   net::uv::Lifetime lifetime_;
 };
 

@@ -161,5 +161,15 @@ def upgrade(results: Results) -> None:
     host.until('its address is free', lambda: not pathlib.Path('/run/cni/nomad', FIRST_TASK).exists())
 
 
-SCENARIOS = [Scenario('firewall', ['nft'], rules), Scenario('port-ranges', ['nft'], ranges),
+def last_address(results: Results) -> None:
+    """The subnet has one address for tasks, so each replacement needs that of its predecessor, whose network is still being removed."""
+    api = node('bridge_network_subnet = "172.26.64.0/30"')
+    for version in range(5):
+        submit(api, job('only', f'exec sleep 100{version}', group='network { mode = "bridge" }'))
+        host.until(f'version {version} has started', lambda version=version: any(
+            one['JobVersion'] == version and one['ClientStatus'] != 'pending' for one in api.allocations('only')))
+    results.equal('the allocations', sorted(one['ClientStatus'] for one in api.allocations('only')), ['complete'] * 4 + ['running'])
+
+
+SCENARIOS = [Scenario('firewall', ['nft'], rules), Scenario('port-ranges', ['nft'], ranges), Scenario('last-address', ['nft'], last_address),
              Scenario('firewall-upgrade', ['release-0.3', 'nft'], upgrade)]

@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "agent/client/networks/name_space.h"
 #include "core/model/job/job.h"
 #include "tests/support/privileges.h"
 #include "tests/support/skip.h"
@@ -56,6 +57,25 @@ TEST_CASE("a node that makes no networks says so", "[networks]") {
   manager.begin({});
   CHECK(rig.connect(manager).error().detail == "this node cannot create group networks");
   CHECK(manager.find({"a1"}) == nullptr);
+}
+
+TEST_CASE("a group that runs again at once gets a network that the removal of its old one spares",
+          "[networks]") {
+  if (!test::is_privileged()) {
+    test::skip("network namespaces need a privileged root");
+    return;
+  }
+  Rig rig;
+  for (int run = 0; run < 20; ++run) {
+    {
+      NetworkManager manager(rig.t.loop, rig.networks, core::Logger());
+      REQUIRE(rig.connect(manager).ok());
+      manager.release({"a1"});
+      REQUIRE(rig.connect(manager).ok());
+    }  // waits for the removal
+    CHECK(is_name_space(rig.dir / "spaces/a1"));
+    REQUIRE(rig.networks->take_down({"a1"}).ok());
+  }
 }
 
 TEST_CASE("a group has its network until it is released", "[networks]") {
