@@ -4,12 +4,15 @@
 #include <chrono>
 #include <string>
 
+#include "tests/bench/load/bare_tls.h"
+#include "tests/bench/load/cluster.h"
 #include "tests/bench/load/measure.h"
 #include "tests/bench/load/players.h"
 #include "tests/bench/load/watchers.h"
 #include "tests/integration/harness/cluster.h"
 #include "tests/integration/harness/jobs.h"
 #include "tests/integration/harness/secluded.h"
+#include "tests/integration/harness/sockets.h"
 
 namespace bench {
 namespace {
@@ -18,30 +21,58 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kCrowd = 10000;
 
+constexpr const char* kManagementToken = "5b0e8c7a-3f52-4d19-9a64-7c1d2e3f4a5b";
+
 struct ApiServer {
-  explicit ApiServer(const std::string& more = "", const net::tls::ContextPtr& tls = {})
+  // With `acl`, the token of `target` has a policy, so that its rights are really decided.
+  explicit ApiServer(const std::string& more = "", const net::tls::ContextPtr& tls = {}, bool acl = false)
       : agent({.arguments = {},
                .config = integration::without_consul() +
                          "server {\n  enabled = true\n  bootstrap_expect = 1\n}\nlog_level = \"WARN\"\n" +
-                         more,
+                         (acl ? "acl { enabled = true }\n" : "") + more,
                .data_dir = data.path(),
-               .ports = {}}) {
+               .ports = {}}),
+        target(port(), tls) {
     agent.start();
-    const HttpRequest first{"/v1/jobs", integration::api_job("first", "sleep 1")};
-    integration::await([&] {
-      return http_load({port(), tls}, 1, 1, [&](auto) { return first; }).failed == 0;
-    });
+    if (acl) {
+      const auto first_token = std::string(R"({"BootstrapSecret":")") + kManagementToken + "\"}";
+      integration::await([&] { return User(target).ask("/v1/acl/bootstrap", first_token).ok(); });
+      target.token = make_user_token({port(), tls, kManagementToken});
+    }
+    integration::await(
+        [&] { return User(target).ask("/v1/jobs", integration::api_job("first", "sleep 1")).ok(); });
   }
   int port() const { return agent.ports().http; }
 
   integration::Directory data;
   integration::Agent agent;
+  Target target;
 };
 
 std::string get(const std::string& target) {
   return "GET " + target + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
 }
 std::string failures(const Rate& rate) { return "failed " + std::to_string(rate.failed); }
+
+// The response to a read of the job, with its head.
+std::string response_of(const ApiServer& plain) {
+  integration::Socket socket(plain.port());
+  socket.send(get("/v1/job/first"));
+  return socket.read_until(plain.agent.get("/v1/job/first").body);
+}
+
+void add_read_cost(const std::string& what, const Target& target, pid_t server) {
+  const auto add = [&](std::uint64_t count, std::size_t connections, bool anew) {
+    const auto before = cpu_of(server);
+    const auto rate = http_load(target, count, connections, [&](auto) {
+      return HttpRequest{"/v1/job/first", "", anew};
+    });
+    row(what + (anew ? ": server's CPU for a new connection" : ": server's CPU for a read"),
+        (cpu_of(server) - before).count() * 1e6 / static_cast<double>(count), "us", failures(rate));
+  };
+  add(100'000, 16, false);
+  if (target.tls) add(400, 1, true);
+}
 
 }  // namespace
 
@@ -52,16 +83,21 @@ void https() {
   const auto tls = net::tls::Context::of_client({.ca_file = keys.path() + "/nomad-agent-ca.pem"}).value();
   const auto own = keys.path() + "/global-server-nomad";
   const std::string unlimited = "limits { http_max_conns_per_client = 0 }\n";
-  const ApiServer plain(unlimited), secure(unlimited + "tls {\n  http = true\n  cert_file = \"" + own +
-                                               ".pem\"\n  key_file = \"" + own + "-key.pem\"\n}\n",
-                                           tls);
-  const auto reads = [](const Target& server) {
-    return http_load(server, 100'000, 16, [](auto) { return HttpRequest{"/v1/job/first", ""}; });
+  const auto with_tls = unlimited + "tls {\n  http = true\n  cert_file = \"" + own +
+                        ".pem\"\n  key_file = \"" + own + "-key.pem\"\n}\n";
+  const auto measure = [](const std::string& what, const ApiServer& server) {
+    add_read_cost(what, server.target, server.agent.pid());
   };
-  const auto without = reads(plain.port()), with = reads({secure.port(), tls});
-  row("reads of a job on 16 kept connections, plain", without.per_second, "/s", failures(without));
-  row("reads of a job on 16 kept connections, TLS against plain", 100 * with.per_second / without.per_second,
-      "%", failures(with));
+  const ApiServer plain(unlimited);
+  measure("plain", plain);
+  measure("token", ApiServer(unlimited, {}, true));
+  measure("TLS", ApiServer(with_tls, tls));
+  measure("TLS and token", ApiServer(with_tls, tls, true));
+  const BareTlsServer bare({.cert_file = own + ".pem", .key_file = own + "-key.pem", .ca_file = {}},
+                           response_of(plain));
+  const Target target(bare.port(), tls, kManagementToken);
+  integration::await([&] { return User(target).ask("/").ok(); });
+  add_read_cost("bare TLS", target, bare.pid());
 }
 
 // The server has all queries when it answers one that was sent after them.

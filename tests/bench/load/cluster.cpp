@@ -110,6 +110,15 @@ std::size_t count_of(const std::string& text, const std::string& part) {
   return count;
 }
 
+std::string make_user_token(const Target& managed) {
+  User manager(managed);
+  manager.ask(
+      "/v1/acl/policy/deploy",
+      R"({"Name":"deploy","Rules":"namespace \"default\" {\n policy = \"write\"\n}\nnode {\n policy = \"read\"\n}"})");
+  return text_member(manager.ask("/v1/acl/token", R"({"Type":"client","Policies":["deploy"]})").body,
+                     "SecretID");
+}
+
 Cluster::Cluster(Kind kind, Round& round, const std::string& more, std::uint64_t clients)
     : kind_(kind), round_(round) {
   allow_open_files();
@@ -287,12 +296,7 @@ bool Cluster::await_voters() {
 }
 
 void Cluster::make_user() {
-  User manager(managed_api(leader_));
-  manager.ask(
-      "/v1/acl/policy/deploy",
-      R"({"Name":"deploy","Rules":"namespace \"default\" {\n policy = \"write\"\n}\nnode {\n policy = \"read\"\n}"})");
-  user_token_ = text_member(manager.ask("/v1/acl/token", R"({"Type":"client","Policies":["deploy"]})").body,
-                            "SecretID");
+  user_token_ = make_user_token(managed_api(leader_));
   for (std::size_t i = 0; i < size() && round_.valid(); ++i)
     round_.expect(await([&] { return User(api(i)).ask("/v1/jobs").ok(); }), "making a token");
 }

@@ -79,6 +79,9 @@ class Cluster {
   std::size_t leader_ = 0;
 };
 
+// Returns a new token whose policy lets it run jobs and read nodes. `managed` has a management token.
+std::string make_user_token(const Target& managed);
+
 // The text of the first member with this name, at any depth of compact JSON; empty if there is none.
 std::string text_member(const std::string& json, const std::string& name);
 std::size_t count_of(const std::string& text, const std::string& part);
