@@ -8,6 +8,10 @@ RELEASE_MAKE = $(MAKE) --no-print-directory SAN= VARIANT=release
 # release which has this file.
 NEW_PROFILE := build/nomad-linux-$(NATIVE).profile.tar.gz
 PROFILE :=
+# The part of a profile that tells the linker which code to put together.
+CODE_ORDER := build/trained/counts/code-order.txt
+PACK_PROFILE := tar -C build/trained/counts --sort=name --mtime=@0 --owner=0 \
+  --group=0 --numeric-owner -czf $(NEW_PROFILE) .
 dist: trained
 	@rm -rf $(DIST)
 	+@$(RELEASE_MAKE) TRAINING=use deb
@@ -24,14 +28,21 @@ profile:
 	@rm -rf build/trained
 	+@$(RELEASE_MAKE) TRAINING=generate build/trained/nomad-static
 	@NOMAD_BIN='$(CURDIR)/build/trained/nomad-static' tests/bench/training.py
-	@tar -C build/trained/counts --sort=name --mtime=@0 --owner=0 --group=0 \
-	  --numeric-owner -czf $(NEW_PROFILE) .
+	@$(PACK_PROFILE)
 trained: $(if $(PROFILE),,profile)
 	@cp '$(or $(PROFILE),$(NEW_PROFILE))' build/profile.new
 	@rm -rf build/trained && mkdir -p build/trained/counts
 	@mv build/profile.new build/trained/profile.tar.gz
 	@tar -C build/trained/counts -xzf build/trained/profile.tar.gz
+	+@$(RELEASE_MAKE) TRAINING=use $(CODE_ORDER)
 	+@$(RELEASE_MAKE) TRAINING=use build/trained/nomad-static
+# The order names functions of the optimized program, so a new profile gets it
+# from a first link of that.
+$(CODE_ORDER): | build/trained/nomad-static
+	@tests/deps.sh valgrind
+	@tests/bench/code_order.py $| $@
+	@$(PACK_PROFILE) && cp $(NEW_PROFILE) build/trained/profile.tar.gz
+	@rm $|
 
 $(SYSROOT)/.done: agent/package/dist/sysroot.sh | deps
 	@tests/deps.sh $(if $(CROSS),g++-$(subst _,-,$(TRIPLET)))
@@ -56,8 +67,10 @@ STATIC_LIBS := -static-libstdc++ -static-libgcc \
   $(if $(CROSS),-L$(SYSROOT)/usr/lib/$(TRIPLET)) -Wl,-Bstatic \
   $(filter-out -lwslay -lmnl -lfmt -lresolv -lpthread,$(LIBS:-luv=-luv_a)) \
   -Wl,-Bdynamic -lresolv
+ORDERED := $(if $(TRAINING),$(patsubst %,-Wl$(comma)--section-ordering-file=%, \
+  $(wildcard $(CODE_ORDER))))
 $(OUT)/nomad-static: $(PROGRAM_PARTS) $(STATIC_PARTS)
-	$(Q)$(CXX) $(LDFLAGS) -Wl,-z,noexecstack $^ $(STATIC_LIBS) -o $@
+	$(Q)$(CXX) $(LDFLAGS) $(ORDERED) -Wl,-z,noexecstack $^ $(STATIC_LIBS) -o $@
 
 # `make deps` checks these. The other processor's come with its sysroot.
 CHECKED_LIBS := $(LIBS) \
