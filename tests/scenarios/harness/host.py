@@ -119,6 +119,8 @@ def allow_plain_registry(address: str) -> None:
 
 def start_dockerd(*options: str) -> subprocess.Popen[bytes]:
     settings = {'features': {'containerd-snapshotter': True}} if NEW_ENGINE else {'storage-driver': 'vfs'}
+    if '--storage-driver' in options:  # dockerd refuses a setting that is also a flag
+        settings.pop('storage-driver', None)
     engine = start('dockerd', programs.path('dockerd'), '--host', DOCKER, '--data-root', WORK / 'docker', '--exec-root', '/run/d',
                    '--pidfile', '/run/d.pid', '--config-file', write('daemon.json', json.dumps(settings)), *options)
     until('dockerd answers', lambda: subprocess.call(f'docker -H {DOCKER} version >/dev/null 2>&1', shell=True) == 0)
