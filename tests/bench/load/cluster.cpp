@@ -257,6 +257,8 @@ void Cluster::initialize(const std::vector<Ports>& ports, const std::string& mor
                                      "-advertise", "127.0.0.1", "-name", name, "-dir", directory, "-port",
                                      std::to_string(own.http)});
     if (!first) words.insert(words.end(), {"-server", ticket});
+    // The default range has too few subnets for 5,000 nodes.
+    if (first) words.insert(words.end(), {"-network-range", "10.64.0.0/11"});
     const auto& command = commands.emplace_back(
         words, std::vector<std::string>{"XDG_CONFIG_HOME=" + directory + "-home", "SUDO_USER=",
                                         "CONSUL_HTTP_ADDR=unix://" + directory + "/nothing.sock"});
