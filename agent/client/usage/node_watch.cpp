@@ -292,7 +292,9 @@ void NodeWatch::flush() {
 
 void NodeWatch::record(const core::usage::RouteSample& sample) {
   const auto time = core::usage::interval_of(loop_.wall(), core::usage::kTiers.front().interval);
-  if (sample.traffic.requests > 0) merge_route(routes_, {sample.route, {}, {{{time}, sample.traffic}}});
+  // The proxy's metrics leave out an answer that breaks off, so a sample may have those and no request.
+  if (const auto& traffic = sample.traffic; traffic.requests + traffic.broken > 0)
+    merge_route(routes_, {sample.route, {}, {{{time}, traffic}}});
 }
 
 core::model::Amount NodeWatch::allocated() const {

@@ -45,6 +45,8 @@ def pasts(results: Results) -> None:
     status = one.ok('nomad ingress status 2>&1')
     for text in ('were redirected in a loop', 'broke off', 'the URL had no route'):
         results.check(text in status, f'{text} is not in {status}')
+    counted = requests('cut').get('Broken', 0)
+    host.until('a site without any whole answer is still counted', lambda: requests('cut').get('Broken', 0) > counted)
 
     one.crash()
     one.set_up('nomad cluster init')
