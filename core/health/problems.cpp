@@ -14,6 +14,7 @@
 #include "core/health/leads.h"
 #include "core/health/machines.h"
 #include "core/health/placement.h"
+#include "core/health/release.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
@@ -67,7 +68,7 @@ std::string job_remedy(const Cause& cause, const std::string& ns, const std::str
       return "Start or repair the job that this one waits for.";
     case update_failed:
     case update_outage:
-      return "Correct the job, or revert to a version that worked: nomad job history " + job;
+      return "Correct the job. This lists its versions: nomad job history " + job;
     case update_paused:
       return "Resume or fail the deployment: nomad job deployments " + job;
     case canary_waiting:
@@ -101,7 +102,8 @@ std::string remedy_of(const model::StateView& view, const model::Job& job, const
     return "max_run_duration ends such runs by itself. To stop this one: nomad job stop " +
            job_argument(alloc->job_key());
   auto remedy = first_text(&Feature::health, &FeatureTable::remedy, job, cause);
-  return remedy.empty() ? job_remedy(cause, job.ns, job_argument(key(job))) : remedy;
+  if (remedy.empty()) remedy = job_remedy(cause, job.ns, job_argument(key(job)));
+  return revert_remedy(view, job, cause.kind) + remedy;
 }
 
 // False for the faults of machines, and for causes whose texts have the version already.

@@ -2,10 +2,15 @@
 // The remedies for a project's problems, in the terms of its Compose file and of `nomad compose`.
 #include <fmt/format.h>
 
+#include <ranges>
+
+#include "core/base/limits.h"
 #include "core/features/compose/job_kind.h"
 #include "core/health/feature_table.h"
 #include "core/health/placement.h"
 #include "core/health/problems.h"
+#include "core/health/release.h"
+#include "core/health/stopped.h"
 
 namespace core {
 namespace {
@@ -17,8 +22,7 @@ std::string compose_command(const char* verb, const model::Job& job, const std::
 }
 
 // A service's task has the service's name, so `cause.task` can be passed to `nomad compose`.
-std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
-  if (!is_compose_project(job)) return {};
+std::string service_remedy(const model::Job& job, const health::Cause& cause) {
   using enum health::CauseKind;
   const auto argument = health::job_argument(key(job)), logs = compose_command("logs", job, cause.task);
   switch (cause.kind) {
@@ -50,9 +54,8 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
              "If services swap their ports, run `nomad compose down` before `up`.";
     case update_failed:
     case update_outage:
-      return "Remove that cause, or correct the Compose file, and run `nomad compose up`. `nomad job "
-             "history " +
-             argument + "` lists the versions for `nomad job revert`. Its output: " + logs;
+      return "Remove that cause, or correct the Compose file, and run `nomad compose up`. Its output: " +
+             logs;
     case scaled_to_zero:
       return "Set deploy.replicas or scale again. If nothing is meant to run: " +
              compose_command("down", job, "");
@@ -73,6 +76,24 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
   }
 }
 
+// A service that lacks its database fails like one with a fault of its own.
+std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
+  if (!is_compose_project(job)) return {};
+  const auto stopped = health::stopped_groups(job);
+  if (stopped.empty() || !health::is_failure_of_task(cause.kind)) return service_remedy(job, cause);
+  return fmt::format("If it needs the stopped service {}, start that: `{}`. {}", stopped.front(),
+                     compose_command("start", job, stopped.front()), service_remedy(job, cause));
+}
+
+void add_stopped_services(const model::StateView&, const model::Job& job, WallTime,
+                          std::vector<health::Lead>& leads) {
+  if (!is_compose_project(job) || job.stop) return;
+  for (const auto& service : health::stopped_groups(job) | std::views::take(limits::kHealthCausesMax))
+    leads.push_back(
+        {health::LeadKind::dependency, fmt::format("service {} is stopped; to start it: {}", service,
+                                                   compose_command("start", job, service))});
+}
+
 std::string compose_placement_remedy(const model::StateView& view, const model::Job& job,
                                      const std::vector<const model::TaskGroup*>& unplaced) {
   const auto port = is_compose_project(job) ? health::port_of_ingress(view, job, unplaced) : 0;
@@ -86,6 +107,7 @@ std::string compose_placement_remedy(const model::StateView& view, const model::
 }  // namespace
 
 extern const health::FeatureTable kComposeHealth{.remedy = compose_remedy,
-                                                 .placement_remedy = compose_placement_remedy};
+                                                 .placement_remedy = compose_placement_remedy,
+                                                 .add_leads = add_stopped_services};
 
 }  // namespace core

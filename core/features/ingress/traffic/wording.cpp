@@ -6,8 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/health/problems.h"
-#include "core/model/alloc/kept_container.h"
-#include "core/model/job/depends_on.h"
+#include "core/health/stopped.h"
 #include "core/model/job/properties.h"
 
 namespace core::ingress {
@@ -39,14 +38,10 @@ class Advice {
     return is_project_ ? "service " + about_.group + " is stopped"
                        : "group " + about_.group + " has a count of 0";
   }
-  // Empty if there is none. One that may end by itself, such as a migration, counts only if another
-  // waits for it to run.
+  // Empty if there is none.
   std::string stopped_neighbour() const {
-    if (!is_project_) return {};
-    for (const auto& group : about_.job->groups)
-      if (model::stopped_count(group) > 0 && (!model::may_complete(group) || must_run(group.name)))
-        return group.name;
-    return {};
+    const auto stopped = is_project_ ? health::stopped_groups(*about_.job) : std::vector<std::string>();
+    return stopped.empty() ? "" : stopped.front();
   }
   std::string start_service(const std::string& name) const {
     return compose("start") + " " + health::as_shell_word(name);
@@ -65,14 +60,6 @@ class Advice {
   }
 
  private:
-  bool must_run(const std::string& name) const {
-    for (const auto& group : about_.job->groups)
-      for (const auto& text : group.depends_on)
-        if (const auto on = model::read_dependency(text);
-            on && on->group == name && on->state != model::GroupState::complete)
-          return true;
-    return false;
-  }
   std::string compose(const char* verb) const {
     return fmt::format("nomad compose {} {}-p {}", verb,
                        about_.key.ns == "default" ? "" : "-namespace " + about_.key.ns + " ",

@@ -8,6 +8,7 @@
 #include "core/health/waits.h"
 #include "core/model/alloc/kept_container.h"
 #include "core/model/alloc/task_end.h"
+#include "core/model/job/properties.h"
 #include "core/model/node/disk_report.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/server_conditions.h"
@@ -159,6 +160,41 @@ TEST_CASE("a problem names the release that it has followed, and no later one", 
   problem.since = {kReleased + GENERATE(Duration(-1min), Duration(1h))};
   shop.store(health::problem_record(problem));
   CHECK_THAT(shop.verdict().problem.value().detail, !Contains("release"));
+}
+
+TEST_CASE("the remedy for a release that has failed to deploy is its revert", "[health]") {
+  const std::uint64_t version = GENERATE(0, 3);
+  const auto status = GENERATE(DeploymentStatus::failed, DeploymentStatus::successful);
+  Shop shop([&](Job& job) { job.version = version; });
+  shop.run(ending("1", 3s));
+  Deployment deployment;
+  deployment.id = {test::uuid(7)};
+  deployment.job_id = shop.job->id;
+  deployment.job_version = version;
+  deployment.job_create_index = shop.job->create_index;
+  deployment.status = status;
+  shop.state.put(std::make_shared<const Deployment>(deployment));
+  const auto remedy = shop.verdict().problem.value().remedy;
+  CHECK(remedy.contains("`nomad job revert -now shop`") ==
+        (version > 0 && status == DeploymentStatus::failed));
+  CHECK_THAT(remedy, Catch::EndsWith("nomad job logs shop"));
+}
+
+TEST_CASE("a stopped service of a project is named with the command that starts it", "[health]") {
+  Shop shop([](Job& job) {
+    job.meta[kProjectMeta] = "shop";
+    auto db = job.groups[0];
+    db.name = "db";
+    db.count = 0;
+    db.meta[kStoppedMeta] = "1";
+    job.groups.push_back(db);
+  });
+  const bool fails = GENERATE(false, true);
+  shop.run(fails ? ending("1", 3s) : steady());
+  const auto verdict = shop.verdict();
+  CHECK_THAT(verdict.leads.at(0).text, Catch::EndsWith("nomad compose start -p shop db"));
+  REQUIRE(verdict.problem.has_value() == fails);
+  if (fails) CHECK_THAT(verdict.problem->remedy, Contains("`nomad compose start -p shop db`"));
 }
 
 TEST_CASE("a failing route leads to the instance that serves its host", "[health]") {
