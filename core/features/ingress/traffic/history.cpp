@@ -12,7 +12,7 @@ namespace {
 using usage::Traffic;
 
 constexpr Duration kRouteRemembered = 15min, kPathRemembered = 1h, kReleaseSuspected = 15min;
-constexpr Duration kVersionNoticedWithin = 5s;
+constexpr Duration kVersionNoticedWithin = 5s, kLossNoticedWithin = 3min;
 constexpr Duration kPastHalfLife = 6h, kUnaskedAfterRelease = 24h, kWarningBecomesUsual = 7 * limits::kDay;
 constexpr std::uint64_t kJudgedRequests = 5, kEvidence = 3, kLargePast = 100, kLargeEvidence = 10;
 constexpr double kErrorShare = 0.1, kRareErrorShare = 0.03, kMajority = 0.5, kPathShare = 0.8,
@@ -286,6 +286,13 @@ void RouteHistory::open(RouteFault fault, const TrafficTrack& track, bool first_
   faults_.push_back(std::move(fault));
 }
 
+// A fault that came with the loss of a machine is not the release's, and a revert would not end it.
+void RouteHistory::clear_release(const Facts& facts) {
+  for (auto& fault : faults_)
+    for (const auto lost : facts.losses)
+      if (std::chrono::abs(fault.since.at - lost) < kLossNoticedWithin) fault.good_version.reset();
+}
+
 bool RouteHistory::find_failing_instance(const RequestTally& window, WallTime wall) {
   using enum Symptom;
   const bool any_sound = std::ranges::any_of(instances_, [](const auto& one) {
@@ -386,6 +393,7 @@ void RouteHistory::judge(const Facts& facts, Instant now) {
     std::erase_if(instances_, [&](const auto& one) { return !facts.addresses.contains(one.first); });
   slide(now);
   end_faults(facts, now);
+  clear_release(facts);
   if (!std::exchange(has_news_, false)) return;
   const auto window = route_.tally();
   if (facts.first_start && !has_served_ && window.hurt(Symptom::errors) == window.unavailable &&

@@ -15,6 +15,8 @@ class RouteHistory {
     std::set<std::string> addresses = {};  // of the ready instances; empty: not known
     bool first_start = false;              // the route may be unavailable until its first good answer
     WallTime wall = {};
+    // When the nodes of some of the job's instances were found to be down.
+    std::set<WallTime> losses = {};
   };
 
   // `memory`: what an earlier leader has stored.
@@ -53,6 +55,7 @@ class RouteHistory {
   void slide(Instant now);
   bool has_ended(const RouteFault& fault, const Facts& facts, Instant now) const;
   void end_faults(const Facts& facts, Instant now);
+  void clear_release(const Facts& facts);
   bool find_failing_instance(const RequestTally& window, WallTime wall);
   bool fails_widely(Symptom symptom, const RequestTally& window) const;
   Paths failing_paths(Symptom symptom) const;

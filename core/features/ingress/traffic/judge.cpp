@@ -96,7 +96,7 @@ std::optional<TrafficJudge::Verdict> TrafficJudge::judge(const usage::RouteKey& 
     return std::nullopt;
   route.visited_at.reset();
 
-  route.history.judge({facts.addresses, facts.first_start, facts.wall}, now);
+  route.history.judge({facts.addresses, facts.first_start, facts.wall, facts.losses}, now);
   const auto& faults = route.history.faults();
   if (faults.empty())
     return now < route.unknown_until && !is_vacancy(facts.listed) ? std::nullopt : std::optional(Verdict{});

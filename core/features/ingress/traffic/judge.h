@@ -22,6 +22,7 @@ class TrafficJudge {
     Entry entry = {};
     const RouteMemory* stored = nullptr;  // read at the first call
     WallTime wall = {};
+    std::set<WallTime> losses = {};  // as in RouteHistory::Facts
   };
   struct Verdict {
     health::CauseKind cause = {};

@@ -91,6 +91,16 @@ TrafficJudge::Facts facts_of(const Route* route, WallTime wall) {
   return out;
 }
 
+// When the nodes went down that had instances of the job then.
+std::set<WallTime> losses_of(const model::StateView& view, const model::JobKey& job) {
+  std::set<WallTime> out;
+  for (const auto& alloc : view.allocs_of(job))
+    if (const auto node = view.node(alloc->node_id);
+        node && node->away() && (!alloc->terminal() || alloc->modify_time >= node->status_updated_at))
+      out.insert(node->status_updated_at);
+  return out;
+}
+
 // Servers of release 0.5 cannot read a problem with a later cause.
 health::CauseKind cause_at_level5(health::CauseKind cause) {
   using enum health::CauseKind;
@@ -157,6 +167,7 @@ void RouteWatch::judge_route(const usage::RouteKey& key, const Known& known, Loo
   auto facts = facts_of(about.route, look.wall);
   facts.listed = listed != nullptr ? listed->cause : none;
   facts.entry = known.entry;
+  if (listed != nullptr) facts.losses = losses_of(view, {key.ns, {key.job}});
   facts.stored = view.get<RouteMemory>(memory_name(key));
   const bool unserved = about.route == nullptr || (about.route->instances.empty() && !about.route->redirects);
   if (known.loss) {

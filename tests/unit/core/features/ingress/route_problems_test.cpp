@@ -83,6 +83,28 @@ TEST_CASE("a fault long after a release is not blamed on it", "[ingress]") {
   CHECK_THAT(site.problem().detail + site.problem().remedy, !Contains("version"));
 }
 
+TEST_CASE("a fault that comes with the loss of a machine is not blamed on a release", "[ingress]") {
+  VisitedSite site;
+  site.pass(30s, browsing(site));
+  site.release();
+  site.pass(2min, browsing(site));
+  site.pass(45s, browsing(site, {.status = 500}));
+  const bool with_it = GENERATE(false, true);
+  if (!with_it) site.pass(5min, browsing(site, {.status = 500}));
+  auto lost = test::NodeBuilder(2).build();
+  lost.status = NodeStatus::down;
+  lost.status_updated_at = site.wall;
+  site.state.put(std::make_shared<const Node>(lost));
+  site.run(site.state.job(key(site.job)), 21001, [&](Allocation& alloc) {
+    alloc.node_id = lost.id;
+    alloc.client_status = ClientStatus::lost;
+    alloc.modify_time = site.wall;
+  });
+  site.pass(10s, browsing(site, {.status = 500}));
+  CHECK(site.problem().cause == CauseKind::requests_failing);
+  CHECK((site.problem().detail + site.problem().remedy).contains("version") == !with_it);
+}
+
 TEST_CASE("redirects that a visitor follows in a circle are counted, and are a problem from the first day",
           "[ingress]") {
   VisitedSite site;
