@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The owner's commands and the faults. Each runs up to its `yield` beside the other action of its round, and is then put right alone."""
+"""The owner's commands and the faults. Each runs up to its `yield` beside the other action of its round, and is then put right alone.
+
+A mistake is not put right: only the advice of `nomad why` ends its outage. What follows its second `yield` runs after the audit."""
 import dataclasses
 import json
 import pathlib
@@ -152,6 +154,26 @@ def removal(turn: Turn) -> Iterator[None]:
         premises.replace(turn.machine)
 
 
+def lasting_bad_release(turn: Turn) -> Iterator[None]:
+    turn.premises.type('nomad compose up', turn.tenant.check_out_bad(on_failure='pause'))
+    yield
+    yield
+    turn.premises.insist('nomad compose up', turn.tenant.owner.folder)
+
+
+def forgotten_stop(turn: Turn) -> Iterator[None]:
+    turn.premises.insist(f'nomad compose stop {turn.tenant.data_service()}', turn.tenant.owner.folder)
+    yield
+
+
+def forgotten_drain(turn: Turn) -> Iterator[None]:
+    name = turn.premises.homes()[turn.volume].name
+    turn.premises.type(f'nomad node drain -enable -yes {name}')
+    yield
+    yield
+    turn.premises.insist(f'nomad node drain -disable -yes {name}')
+
+
 def kill(turn: Turn) -> Iterator[None]:
     turn.machine.crash()
     turn.last()
@@ -211,6 +233,7 @@ def loss(turn: Turn) -> Iterator[None]:
 
 
 COMMANDS: list[Action] = [update, checkout, two_ups, bad_release, push, preview, rename, revert, move, backup, restore, rewind, drain, removal]
+MISTAKES: list[Action] = [lasting_bad_release, forgotten_stop, forgotten_drain]
 FAULTS: list[Action] = [kill, reboot, shutdown, partition, full_disk, loss]
 END_THE_AGENT = {removal, kill, reboot, shutdown, loss}
 MAY_LOSE_WRITES = {restore, rewind, *FAULTS} - {shutdown}

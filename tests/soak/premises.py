@@ -23,6 +23,8 @@ from harness.machines import SWITCH, join_command
 SETTINGS = f'{applications.PATIENT}alert "owner" {{\n  webhook = "http://{SWITCH}:7000/json"\n}}\n'
 INGRESS = f'nomad ingress enable -no-acme -traefik-path {acme.TOOLS}/traefik'
 COMMAND_SECONDS_MAX = 180  # then the owner interrupts it
+# The advised commands that need no decision by the owner, the mildest first. The others show something, or give up a machine or data.
+REMEDIES = (r'compose start [\w -]+', r'node eligibility -enable \w{8}', r'volume move \w{8} \w{8}', r'job revert -now \w+', r'job revert \w+ \d+')
 
 
 class Host(failover.Host):
@@ -125,6 +127,14 @@ class Premises:
     def follow(self, said: str, advice: str = r'volume move \w{8} \w{8}') -> None:
         """By default the moves that bring the volumes of a service together again, after a restore or a revert."""
         for command in re.findall(f'nomad (?:{advice})', said):
+            journal.note(f'  as advised: {command}')
+            self.type(command)
+
+    def consult(self, project: str, tried: set[str]) -> None:
+        """Runs one command that `nomad why` advises, and that has not been tried in this outage."""
+        said = self.type(f'nomad why {project}')[1]
+        for command in [one for pattern in REMEDIES for one in re.findall(f'nomad {pattern}', said) if one not in tried][:1]:
+            tried.add(command)
             journal.note(f'  as advised: {command}')
             self.type(command)
 

@@ -33,8 +33,9 @@ SECONDS = 60 * int(os.environ.get('MINUTES') or 60)
 WITH_STANDBY = 'shop_pgdata'
 # Before a cut: three intervals between copies. After it: the lease, and the grace of the tasks.
 COPY_AGE_MAX, LEASE_SECONDS = 30, 32
+PATIENCE_SECONDS = 20  # of an outage, until the owner asks `nomad why`, and between two such questions
 ROUNDS = [one.split('+') for one in os.environ.get('ROUNDS', '').split()]
-ACTIONS = {one.__name__: one for one in (*actions.COMMANDS, *actions.FAULTS)}
+ACTIONS = {one.__name__: one for one in (*actions.COMMANDS, *actions.MISTAKES, *actions.FAULTS)}
 for names in ROUNDS:
     if len(names) > 2 or len(ACTIONS.keys() & names) != len(names):
         raise SystemExit(f'ROUNDS: "{"+".join(names)}" must be one or two of these, joined by +: {" ".join(ACTIONS)}')
@@ -46,10 +47,11 @@ def shuffled(dice: random.Random, cards: list[Action]) -> Iterator[Action]:
 
 
 def plan(dice: random.Random) -> Iterator[list[Action]]:
-    """Each action has its turn before any has a second one. ROUNDS="move+kill drain" names the rounds instead."""
+    """First the mistakes. Then each action has its turn before any has a second one. ROUNDS="move+kill drain" names the rounds instead."""
     if ROUNDS:
         yield from ([ACTIONS[name] for name in one] for one in ROUNDS)
         return
+    yield from ([one] for one in actions.MISTAKES)
     commands, faults = shuffled(dice, actions.COMMANDS), shuffled(dice, actions.FAULTS)
     while True:
         decks, = dice.choices([[commands], [faults], [commands, commands], [commands, faults], [faults, commands], [faults, faults]], [1, 1, 4, 6, 1, 1])
@@ -178,6 +180,8 @@ class Soak:
             self.done[action.__name__] += 1
         with self.losing_nothing(f'round {number}') if actions.MAY_LOSE_WRITES.isdisjoint(chosen) else contextlib.nullcontext():
             self.settle(f'round {number}')
+        for rest in running.values():
+            next(rest, None)
 
     def settle(self, what: str) -> None:
         for machine in self.premises.machines:
@@ -204,8 +208,9 @@ class Soak:
 
     def audit(self, what: str) -> None:
         def is_served(visitor: Visitor) -> bool:
-            if time.time() > began + 15:
-                self.premises.follow(self.premises.laptop.run(f'nomad why {visitor.tenant.name}')[1])
+            if time.time() > consulted.get(visitor, began) + PATIENCE_SECONDS and not visitor.was_served_since(began):
+                self.premises.consult(visitor.tenant.name, tried)
+                consulted[visitor] = time.time()
             if time.time() > began + 90 and visitor.tenant.tears_files:
                 self.restore_torn(visitor)
             return visitor.was_served_since(began)
@@ -214,6 +219,8 @@ class Soak:
             until(f'{visitor.tenant.name} takes writes after {what}', lambda: is_served(visitor))
             found[visitor] = owners.patiently(f'{visitor.tenant.name} is read', lambda: (time.time(), visitor.tenant.owner.get(visitor.address())))
         began = time.time()
+        consulted: dict[Visitor, float] = {}
+        tried: set[str] = set()
         found: dict[Visitor, tuple[float, dict[str, list[str]]]] = {}
         side_by_side(read, self.visitors)
         self.losses.read(set(self.volumes))

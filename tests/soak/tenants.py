@@ -44,13 +44,16 @@ class Tenant:
     def volume_names(self) -> list[str]:
         return sorted({volume for volumes in self.stores.values() for volume in volumes})
 
+    def data_service(self) -> str:
+        return self.renamable + '-new' * self.renamed
+
     def hosts(self) -> list[str]:
         return [f'{self.name}-{number}.example.com' for number in NUMBERS]
 
     def save(self) -> None:
         """Every update replaces all containers. The other services go on using the first name of a renamed one."""
         with self.editing:
-            name = self.renamable + '-new' * self.renamed
+            name = self.data_service()
             services = {one: {**self.services.get(one, {}), 'environment': {'UPDATES': str(self.updates)}} for one in self.owner.services}
             if self.port == 80:
                 services[self.owner.services[0]]['x-ingress'] = [{'host': one, 'port': self.owner.port, 'https': False} for one in self.hosts()]
@@ -69,11 +72,11 @@ class Tenant:
         (folder / 'data/.gitkeep').touch()
         return folder
 
-    def check_out_bad(self) -> pathlib.Path:
+    def check_out_bad(self, on_failure: str = 'rollback') -> pathlib.Path:
         file = self.check_out() / 'compose.override.yaml'
         override = json.loads(file.read_text())
         first = next(service for name, service in override['services'].items() if name.removesuffix('-new') == self.owner.services[0])
-        first |= {**self.bug, 'deploy': {'update_config': {'failure_action': 'rollback'}},
+        first |= {**self.bug, 'deploy': {'update_config': {'failure_action': on_failure}},
                   'environment': {**first['environment'], **self.bug.get('environment', {}), BAD: '1'}}
         file.write_text(json.dumps(override))
         return file.parent
