@@ -23,9 +23,9 @@ fuzz::Target target;
 
 std::vector<fuzz::Target> all_targets() {
   std::vector<fuzz::Target> all;
-  for (const auto& some :
-       {fuzz::text_targets(), fuzz::message_targets(), fuzz::file_targets(), fuzz::connection_targets(),
-        fuzz::image_targets(), fuzz::routing_targets(), fuzz::copy_targets(), fuzz::branch_targets()})
+  for (const auto& some : {fuzz::text_targets(), fuzz::message_targets(), fuzz::file_targets(),
+                           fuzz::connection_targets(), fuzz::image_targets(), fuzz::routing_targets(),
+                           fuzz::copy_targets(), fuzz::branch_targets(), fuzz::mail_targets()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }

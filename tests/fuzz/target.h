@@ -25,6 +25,7 @@ std::vector<Target> image_targets();
 std::vector<Target> routing_targets();
 std::vector<Target> copy_targets();
 std::vector<Target> branch_targets();
+std::vector<Target> mail_targets();
 
 // All string literals in the unit tests below tests/unit/`path`: most are input of a parser, valid or not.
 // REQUIRES: the working directory is the checkout.

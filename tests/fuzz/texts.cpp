@@ -5,6 +5,7 @@
 #include "core/acl/policy.h"
 #include "core/base/assert.h"
 #include "core/cron/expression.h"
+#include "core/features/compose/read/env_file.h"
 #include "core/filter/filter.h"
 #include "core/jobspec/decode.h"
 #include "core/model/validation/warnings.h"
@@ -98,6 +99,21 @@ void text_template(ByteView in) {
 
 void compose_file(ByteView in) { (void)test::read_any_text(std::string(in)); }
 
+// Any value comes back from the line that is written for it.
+void env_file(ByteView in) {
+  namespace compose = core::compose;
+  const auto read = [](std::string_view text, bool raw) {
+    compose::Variables out;
+    compose::Reading reading;
+    (void)compose::parse_env_file({.text = text, .name = ".env", .raw = raw}, compose::lookup_in(out), out,
+                                  reading);
+    return out;
+  };
+  for (const bool raw : {false, true}) read(in, raw);
+  const auto back = read(compose::env_line("A", in) + "\n", false);
+  ASSERT(back.size() == 1 && back.begin()->second.value == in);
+}
+
 void policy(ByteView in) { (void)core::acl::parse_policy(in); }
 
 // What providers and those who sign in send.
@@ -112,6 +128,7 @@ std::vector<Target> text_targets() {
   return {{"job-file", job_file, job_files},
           {"job-json", job_json, jobs_as_json},
           {"compose-file", compose_file, [] { return literals_of("core/features/compose"); }},
+          {"env-file", env_file, [] { return literals_of("core/features/compose/read"); }},
           {"settings", settings, settings_files},
           {"filter", filter, [] { return literals_of("core/filter"); }},
           {"schedule", schedule, [] { return literals_of("core/cron"); }},
