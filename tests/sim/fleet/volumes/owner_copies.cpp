@@ -26,7 +26,13 @@ void VolumeOwner::shut_down(Machine& machine, core::Rng& rng) {
   for (const auto& one : machine.leased_volumes) leased.insert(one.pairing);
   const auto switch_off = [=, this, &machine, agent = machine.agents,
                            absence = 20s + rng.jitter(80s)](bool announced) {
-    if (machine.agents != agent || !machine.agent || machine.busy || machine.kept_off) return;
+    if (machine.agents != agent || !machine.agent) return;
+    // Another fault or procedure has the machine now. An agent that was told to stop ends all the same.
+    if (machine.busy || machine.kept_off) {
+      machine.kill_agent();
+      if (!machine.kept_off) machine.start();
+      return;
+    }
     if (announced && !is_failing_over()) announced_[machine.node.id] = {agent, fleet_.observed.restores()};
     for (const auto& one : machine.leased_volumes)
       if (announced && !one.pairing.empty() && machine.runs_on(one.member.id) && leased.contains(one.pairing))
