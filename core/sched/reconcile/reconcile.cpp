@@ -77,6 +77,10 @@ class GroupPass {
     remove_surplus();
     await_rescheduling();
     for (const auto& alloc : kept_) update(alloc);
+    // One whose node is away has not shown that the new version works, and keeps its place meanwhile.
+    work_.unsettled += std::ranges::count_if(waited_for_, [&](const AllocPtr& alloc) {
+      return is_deployed(*alloc, setting_) && !alloc->is_healthy();
+    });
     const auto count = static_cast<std::size_t>(std::max<std::int64_t>(0, group_.count.value_or(1)));
     replace(count - std::min(count, kept_.size() + migrating_.size() + waited_for_.size()));
     // The command of `compose run` may be a migration, and even a pending allocation may have begun it.

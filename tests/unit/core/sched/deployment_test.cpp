@@ -117,6 +117,18 @@ TEST_CASE("max_parallel says how many are replaced at a time", "[sched][deployme
   CHECK(r.running(*job) == "2o 2s 1n");
 }
 
+TEST_CASE("a new allocation whose state is unknown holds the update", "[sched][deployment]") {
+  Release r;
+  r.begin(web(2));
+  const auto job = r.add(web(2, 200));
+  r.run(*job);
+  r.settle();
+  for (const auto& alloc : r.live(*job))
+    if (sched::is_current(*alloc, *job)) r.set_client(alloc->id, ClientStatus::unknown);
+  r.run(*job, trigger::kNodeUpdate);
+  CHECK(r.running(*job) == "1o 1s 0n");
+}
+
 TEST_CASE("an allocation that is not healthy stops the deployment", "[sched][deployment]") {
   Release r;
   r.begin(web(4).with(updated(2)));
