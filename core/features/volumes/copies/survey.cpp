@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/features/volumes/model/forgotten_switch.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
@@ -35,7 +36,7 @@ class Surveyor {
         own->mark->epoch != epoch_ && own->mark->generation().id == survey.volume->generation.id &&
         is_newest(*own, survey))
       survey.heir = own;
-    if (own && survey.rivals.empty() && own->mark->is_tombstone())
+    if (survey.rivals.empty() && (survey.volume == nullptr || (own && own->mark->is_tombstone())))
       for (const auto& copy : survey.copies) consider_abandoned(copy, survey);
     if (!survey.heir || survey.volume == nullptr) return;
     view_.each<model::DynamicHostVolume>([&](const model::DynamicHostVolume& other) {
@@ -55,27 +56,13 @@ class Surveyor {
     return copy.mark->rivals(volume, copy.report->node, epoch_);
   }
 
-  // Makes an abandoned copy the heir if a move had switched to it, but its node had not learned of that
-  // before the servers were restored. The source and the target of that move are then both in the trash.
   void consider_abandoned(const FoundCopy& copy, Survey& survey) const {
-    const auto& generation = copy.mark->generation();
-    if (copy.mark->state != MarkState::abandoned || copy.report->epoch != epoch_ || !descends(copy, survey))
+    const auto* entry = model::entry_of_forgotten_switch(view_, *copy.report, *copy.mark);
+    if (entry == nullptr || copy.report->epoch != epoch_ ||
+        !(survey.volume != nullptr ? descends(copy, survey) : may_adopt_unknown(copy)))
       return;
-    const auto is_source = [&](const FoundCopy& other) {
-      return other.mark->state == MarkState::gone && other.mark->target == copy.report->node &&
-             other.mark->generation().id == generation.ancestors.back().id;
-    };
-    const auto is_older = [&](const FoundCopy& other) {
-      return !other.mark->was_live() || other.mark->is_superseded_by(generation);
-    };
-    if (std::ranges::none_of(survey.copies, is_source) || !std::ranges::all_of(survey.copies, is_older))
-      return;
-    for (const auto& entry : copy.report->trash)
-      if (entry.volume.id == survey.volume->id && entry.volume.generation.id == generation.id &&
-          entry.error.empty()) {
-        survey.heir = copy;
-        survey.heir_entry = entry.id;
-      }
+    survey.heir = copy;
+    survey.heir_entry = entry->id;
   }
 
   // True if the copy is complete, supersedes all other rivals, and no node knows of a later generation.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/copies.h"
 
+#include "core/features/volumes/model/forgotten_switch.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 
@@ -30,7 +31,9 @@ void each_rival_copy(
   view.each<NodeCopies>([&](const NodeCopies& report) {
     for (const auto& mark : report.copies)
       if (const auto* volume = view.get<DynamicHostVolume>(mark.volume.ns + "/" + mark.volume.id);
-          mark.rivals(volume, report.node, epochs->create_index) && view.node(report.node))
+          (mark.rivals(volume, report.node, epochs->create_index) ||
+           (volume == nullptr && entry_of_forgotten_switch(view, report, mark) != nullptr)) &&
+          view.node(report.node))
         visit(mark.volume, volume);
   });
 }

@@ -268,3 +268,27 @@ TEST_CASE("the source of a forgotten move stays the volume only if no task has h
             .at(dynamic_host_volume_key(volume.ns, volume.id))
             .heir.has_value() == !used);
 }
+
+TEST_CASE("a volume that the servers do not know comes back from the trash of its move's target",
+          "[volumes][moves]") {
+  ComposedShop s;
+  s.run();
+  auto volume = s.volume("a[0]");
+  volume.id = test::uuid(0xf001);
+  volume.name = "forgotten";
+  const auto report = [&](std::uint64_t n, VolumeMark mark) {
+    volume.node = MovingShop::node(n);
+    mark.volume = volume;
+    const TrashEntry entry{.id = test::uuid(n), .volume = volume};
+    REQUIRE(s.ask(server::ReportCopies{volume.node,
+                                       s.fed.view().node(volume.node)->secret_id,
+                                       {.copies = {mark}, .trash = {entry}, .digest = "one"}})
+                .empty());
+  };
+  const bool switched = GENERATE(false, true);
+  report(1, {.state = MarkState::gone, .target = switched ? MovingShop::node(2) : NodeId{}});
+  volume.generation = volume.generation.successor(s.move_id, {});
+  report(2, {.state = MarkState::abandoned});
+  CHECK(server::survey_copies(s.fed.view()).at(dynamic_host_volume_key(volume.ns, volume.id)).heir_entry ==
+        (switched ? test::uuid(2) : ""));
+}
