@@ -98,11 +98,13 @@ void BackupIo::begin(core::CallId call, const Work& work) {
   if (work.step == backups::Step::feed &&
       std::exchange(machine_.workplaces[run.id].state, WorkplaceState::used) != WorkplaceState::fetched)
     return fleet_.world.fail("I23: a dump is fed twice");
-  if (work.step == backups::Step::last_pass && fleet_.troubled && rng.chance(30))
-    return;  // the bucket stalls
-  tools_.process.in(rng.jitter(kBackupStepMost), [=, this, quiet = is_quiet()] {
-    if (!cancelled_.contains(call)) reply(finish(work, quiet));
-  });
+  // The bucket stalls. A pass that holds no task would wait for it longer than a simulation lasts.
+  const bool stalls = work.step == backups::Step::last_pass && fleet_.troubled && rng.chance(30);
+  if (stalls && holds_.contains(run.id)) return;
+  tools_.process.in(std::chrono::minutes(stalls ? 1 : 0) + rng.jitter(kBackupStepMost),
+                    [=, this, quiet = is_quiet()] {
+                      if (!cancelled_.contains(call)) reply(finish(work, quiet));
+                    });
 }
 
 core::Result<BackupIo::Response> BackupIo::finish(const Work& work, bool was_quiet) {

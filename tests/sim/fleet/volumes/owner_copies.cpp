@@ -126,7 +126,10 @@ std::string VolumeOwner::check_advice(const Volume& volume) const {
   std::ptrdiff_t best = 0;
   for (const auto& machine : fleet_.machines) {
     if (machine->node.id == volume.node || !state().node(machine->node.id)) continue;
-    for (const auto& [id, data] : machine->volumes.directories) best = std::max(best, kept_by(data));
+    for (const auto& [id, data] : machine->volumes.directories)
+      if (const auto mark = machine->volumes.mark(id).value();
+          !mark || mark->was_live())  // not an unfinished one
+        best = std::max(best, kept_by(data));
     for (const auto& [id, entry] : machine->volumes.trashed) best = std::max(best, kept_by(entry.data));
     for (const auto& [pairing, received] : machine->pool.received)
       for (const auto& [id, data] : received.data) best = std::max(best, kept_by(data));
