@@ -69,8 +69,7 @@ class Host(failover.Host):
         """Builds, and reboots by the cluster."""
         self.write('bin/reboot', f'#!/bin/sh\ntouch {self.home}/reboots\n')
         self.ok('chmod +x bin/reboot')
-        until(f'the client of {self.name} runs', lambda: self.run('nomad node allow builds')[0] == 0)
-        self.ok('nomad node allow maintenance')
+        until(f'the agent of {self.name} runs', lambda: self.run('nomad node allow builds; nomad node allow maintenance')[0] == 0)
 
     def reboot_if_asked(self) -> bool:
         if asked := (self.home / 'reboots').exists():
