@@ -291,6 +291,8 @@ void AllocTable::leave(const AllocPlace& place) {
   }
   const auto& batch = *place.batch;
   if (--batch.members > 0) return;
+  // Its recent records would keep its job in memory. A null at the front tells end_write() to drop them.
+  if (batch.recent > 0 && bulky_.front()) bulky_.emplace_front();
   if (batch.migrates) --migrating_batches_;
   batches_by_job_.erase({batch.job_id.text, batch.serial});
   batches_by_eval_.erase({batch.eval_id.text, batch.serial});
@@ -380,15 +382,27 @@ void AllocTable::fill(const Cluster::Together& together) {
   ended_.fill([&](const JobKey& job) { return any_batch_of(job, has_migrating_group); }, together);
 }
 
-void AllocTable::begin_write() { being_written_ = bulky_.size(); }
+void AllocTable::begin_write() {
+  being_written_ = bulky_.size() - (!bulky_.empty() && !bulky_.front() ? 1 : 0);
+}
 
 void AllocTable::end_write() {
+  const auto age = [&](const AllocBatch& batch) {
+    if (--batch.recent == 0) queue_ended({batch.ns, batch.job_id});
+  };
+  const bool has_empty_batch = !bulky_.empty() && !bulky_.front();
+  if (has_empty_batch) bulky_.pop_front();
   std::vector<RecordOfAlloc> aged;
   for (auto written = std::exchange(being_written_, 0); written > 0 && bulky_.size() > recent_; --written) {
-    const auto& batch = *aged.emplace_back(std::move(bulky_.front()))->place->batch;
+    age(*aged.emplace_back(std::move(bulky_.front()))->place->batch);
     bulky_.pop_front();
-    if (--batch.recent == 0) queue_ended({batch.ns, batch.job_id});
   }
+  if (has_empty_batch)
+    std::erase_if(bulky_, [&](const RecordOfAlloc& record) {
+      const auto& batch = *record->place->batch;
+      if (batch.members == 0) age(batch);
+      return batch.members == 0;
+    });
   leave_to_disk(kLeavingAfterWrite);
   for (const auto& record : aged)
     if (!record->superseded && !record->leaving) drop_bulk(*record);
@@ -449,7 +463,8 @@ RecordOfAlloc AllocTable::bring_back(const AllocId& id) {
 }
 
 void AllocTable::recall() {
-  for (const auto& record : bulky_) --record->place->batch->recent;
+  for (const auto& record : bulky_)
+    if (record) --record->place->batch->recent;
   bulky_.clear();
   being_written_ = 0;
   ended_.recall();

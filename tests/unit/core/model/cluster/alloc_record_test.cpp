@@ -374,6 +374,17 @@ TEST_CASE("an ended allocation is only on the disk while its job is at rest", "[
   CHECK(reads_of(whole) == 0);
 }
 
+TEST_CASE("recent changes do not keep the job of a removed allocation in memory", "[model][cluster]") {
+  OneOnDisk one(ClientStatus::running, 1000);
+  auto gone = test::AllocBuilder(test::JobBuilder("other").share(), one.node, 0).id(test::uuid(3)).build();
+  one.put(gone);
+  one.cluster.apply({{one.cluster.index().next(), AllocRemoved{gone.id, gone.node_id, gone.job_key()}}});
+  const std::weak_ptr job = std::exchange(gone.job, nullptr);
+  one.put(one.sibling());
+  CHECK(one.cluster.snapshot()->alloc(one.alloc.id));
+  CHECK(job.expired());
+}
+
 TEST_CASE("a view keeps an ended allocation whose row changes or goes during the read", "[model][cluster]") {
   OneOnDisk one(ClientStatus::complete, 0);
   const auto old = one.cluster.snapshot();
