@@ -81,7 +81,7 @@ def all_steps() -> list[Step]:
         make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
         make('build-release-0.3', 'released-0.3'), make('release-0.3', 'test-0.3'),
         suite('real', 'test-real'), suite('soak', 'soak'),
-        make('guest-package', 'guest-test', 'ONLY=package'), make('guest-signals', 'guest-test', 'ONLY=signals'),
+        *(make(f'guest-{part}', 'guest-test', f'ONLY={part}') for part in ('package', 'signals', 'standby', 'maintenance', 'upgrade')),
         suite('guest-network', 'guest-test', 'ONLY=network'),
         *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs', '--tools'),
         make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), suite('install', 'install-test'), suite('arm64', 'ARCH=arm64', 'unit'),

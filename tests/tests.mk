@@ -222,7 +222,7 @@ test-real: build/nomad
 soak: $(PROGRAM) | $(RELEASED)
 	@$(WITH_PROGRAM) SEED='$(SEED)' tests/soak/run.py
 
-guest-test: deb $(NEXT)
+guest-test: deb $(NEXT) | $(RELEASED)
 	@tests/guest/run.sh $(DIST)/nomad-linux-$(ARCH) '$(ONLY)'
 
 dist-test: dist

@@ -20,13 +20,15 @@ mkdir -p "$packages"
 released=$packages/released
 mkdir "$released"
 git archive 560dd308 agent/package core/base/version.h docs | tar -x -C "$released" || fail "the git history lacks release 0.2"
-old=${previous:-$("$released/agent/package/deb.sh" "$binary" "$packages")} || fail "cannot pack $binary"
+old=$("$released/agent/package/deb.sh" "$binary" "$packages") || fail "cannot pack $binary"
 new=$(agent/package/deb.sh "$binary" "$packages") || fail "cannot pack $binary"
 cp "$old" "$packages/old.deb"
 cp "$new" "$packages/new.deb"
 
 needed_by() { dpkg-deb -f "$1" Depends | tr ',' '\n' | sed 's/^ *//; s/ .*//'; }
 needed_by_old=$(needed_by "$old")
+# The script of 0.2 also names the libraries of a program that was not linked for a release.
+libraries_of() { needed_by "$("$released/agent/package/deb.sh" "$1" "$(mktemp -d -p "$packages")")"; }
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 passed=0
@@ -45,7 +47,8 @@ try_on() {  # RELEASE CHECKS [PACKAGES [FILE...]]
   failed=$((failed + $(grep -c '^FAILED ' "$out")))
   grep -qx 'all checks were made' "$out" || { echo "the machine ended too early; its console: $machine/console"; failed=$((failed + 1)); }
 }
-for part in ${2:-package signals standby maintenance network}; do
+this_debian=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+for part in ${2:-package signals standby maintenance upgrade network}; do
   case $part in
     package) try_on bookworm checks.sh "$needed_by_old btrfs-progs" ;;
     signals) try_on trixie signal_checks.sh ;;
@@ -53,16 +56,21 @@ for part in ${2:-package signals standby maintenance network}; do
     maintenance)  # The next release needs the libraries of the Debian on which it was linked.
       next=${NOMAD_NEXT_BIN:-build/release/nomad-next}
       mv "$(VERSION=99.0.0 agent/package/deb.sh "$next" "$packages")" "$packages/next.deb" || fail "cannot pack $next"
-      mkdir "$packages/next"
-      libraries=$(needed_by "$("$released/agent/package/deb.sh" "$next" "$packages/next")")
-      try_on "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" maintenance_checks.sh "$libraries btrfs-progs" "$packages/next.deb"
+      try_on "$this_debian" maintenance_checks.sh "$(libraries_of "$next") btrfs-progs" "$packages/next.deb"
+      ;;
+    upgrade)
+      last=${NOMAD_RELEASED_BIN:-build/nomad-ace2b1f1}
+      mkdir "$packages/last"
+      git archive ace2b1f1 agent/package core/base/version.h docs | tar -x -C "$packages/last" || fail "the git history lacks release 0.5"
+      cp "${previous:-$("$packages/last/agent/package/deb.sh" "$last" "$packages/last")}" "$packages/last.deb" || fail "cannot pack $last"
+      try_on "$this_debian" upgrade_checks.sh "$(libraries_of "$last") postgresql wireguard-go" "$packages/last.deb"
       ;;
     network)
       tests/guest/network.sh "$binary" | tee "$out" | grep --line-buffered -v ' passed, '
       passed=$((passed + $(grep -c '^ok ' "$out")))
       failed=$((failed + $(tail -n 1 "$out" | awk '{ print $3 }')))
       ;;
-    *) fail "no part is called $part; there are package, signals, standby, maintenance and network" ;;
+    *) fail "no part is called $part; there are package, signals, standby, maintenance, upgrade and network" ;;
   esac
 done
 echo "$passed passed, $failed failed"
