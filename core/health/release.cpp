@@ -14,7 +14,7 @@ bool is_failure_of_task(CauseKind cause) {
   return std::ranges::count(kOfTasks, cause) > 0;
 }
 
-// The command names no version, so it undoes no later release if somebody reads an alert late.
+// The command names no version, so it keeps a later release that has become stable.
 std::string revert_remedy(const model::StateView& view, const model::Job& job, CauseKind cause) {
   const auto has_failed = [&](const model::DeploymentPtr& one) {
     return model::is_of(*one, job) && one->status == model::DeploymentStatus::failed;

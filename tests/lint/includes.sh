@@ -76,7 +76,7 @@ for folder in core/features/*/client; do may "$folder" "$client|core/$any/(model
 may core/features "$server|core/$any/|core/history/feature_table\.h" '[a-z]+/(model|client)/|compose/'
 if includes core/features | grep -E "\"core/$any/client/" | grep -vE "^core/$any/client/"; then bad=1; fi
 ingress='core/(base|model)/|core/features/(ingress/(traffic/|release/|[a-z_]+\.h)|network/model/)'
-may core/features/ingress "$ingress|core/usage/traffic\.h|core/sched/rules/regex\.h|core/sched/(update_hold|reconcile/changes)\.h|core/health/(problems?|stopped)\.h" \
+may core/features/ingress "$ingress|core/usage/traffic\.h|core/sched/rules/regex\.h|core/sched/(update_hold|reconcile/changes)\.h|core/health/problems?\.h" \
   'client/|server/|hooks/|(server_table|procedures)\.cpp'
 may core/features/compose "core/(base|model|cron|hcl|jobspec|container|health)/|core/sched/feature_table\.h|core/features/(compose/|ingress/[a-z_]+\.h)|core/$any/model/" \
   'server/|server_table\.cpp|procedures\.'

@@ -10,7 +10,7 @@
 #include "core/health/placement.h"
 #include "core/health/problems.h"
 #include "core/health/release.h"
-#include "core/health/stopped.h"
+#include "core/model/alloc/stopped_groups.h"
 
 namespace core {
 namespace {
@@ -79,7 +79,7 @@ std::string service_remedy(const model::Job& job, const health::Cause& cause) {
 // A service that lacks its database fails like one with a fault of its own.
 std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
   if (!is_compose_project(job)) return {};
-  const auto stopped = health::stopped_groups(job);
+  const auto stopped = model::stopped_groups(job);
   if (stopped.empty() || !health::is_failure_of_task(cause.kind)) return service_remedy(job, cause);
   return fmt::format("If it needs the stopped service {}, start that: `{}`. {}", stopped.front(),
                      compose_command("start", job, stopped.front()), service_remedy(job, cause));
@@ -88,7 +88,7 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
 void add_stopped_services(const model::StateView&, const model::Job& job, WallTime,
                           std::vector<health::Lead>& leads) {
   if (!is_compose_project(job) || job.stop) return;
-  for (const auto& service : health::stopped_groups(job) | std::views::take(limits::kHealthCausesMax))
+  for (const auto& service : model::stopped_groups(job) | std::views::take(limits::kHealthCausesMax))
     leads.push_back(
         {health::LeadKind::dependency, fmt::format("service {} is stopped; to start it: {}", service,
                                                    compose_command("start", job, service))});

@@ -6,7 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/health/problems.h"
-#include "core/health/stopped.h"
+#include "core/model/alloc/stopped_groups.h"
 #include "core/model/job/properties.h"
 
 namespace core::ingress {
@@ -40,7 +40,7 @@ class Advice {
   }
   // Empty if there is none.
   std::string stopped_neighbour() const {
-    const auto stopped = is_project_ ? health::stopped_groups(*about_.job) : std::vector<std::string>();
+    const auto stopped = is_project_ ? model::stopped_groups(*about_.job) : std::vector<std::string>();
     return stopped.empty() ? "" : stopped.front();
   }
   std::string start_service(const std::string& name) const {

@@ -7,9 +7,9 @@
 
 #include "core/model/job/job.h"
 
-namespace core::health {
+namespace core::model {
 
 // One that may end by itself, such as a migration, counts only if another waits for it to run.
-std::vector<std::string> stopped_groups(const model::Job& job);
+std::vector<std::string> stopped_groups(const Job& job);
 
-}  // namespace core::health
+}  // namespace core::model
