@@ -101,9 +101,6 @@ void VolumeLedger::on_erased(const Machine& machine, const Store& data) const {
 }
 
 std::string VolumeLedger::check_left(const Machine& machine, const std::string& id) const {
-  if (const auto* own = fleet_.observed.state().get<core::model::DynamicHostVolume>("default/" + id);
-      own != nullptr && own->state == core::model::DynamicHostVolumeState::deleting)
-    return "";
   for (const auto& [name, writes] : expected_)
     for (const auto& [write, volume] : writes)
       if (volume == id && machine.volumes.has(write) && !waived_.contains(write) &&

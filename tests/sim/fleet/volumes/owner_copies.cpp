@@ -128,7 +128,7 @@ std::string VolumeOwner::check_advice(const Volume& volume) const {
     if (machine->node.id == volume.node || !state().node(machine->node.id)) continue;
     for (const auto& [id, data] : machine->volumes.directories)
       if (const auto mark = machine->volumes.mark(id).value();
-          !mark || mark->was_live())  // not an unfinished one
+          !mark || mark->state != core::model::MarkState::partial)
         best = std::max(best, kept_by(data));
     for (const auto& [id, entry] : machine->volumes.trashed) best = std::max(best, kept_by(entry.data));
     for (const auto& [pairing, received] : machine->pool.received)
