@@ -4,7 +4,7 @@
 #include "core/client/client.h"
 #include "core/model/alloc/absence.h"
 #include "core/model/alloc/proxy.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 #include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::client {

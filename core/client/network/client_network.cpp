@@ -4,7 +4,7 @@
 #include "core/base/limits/cluster_names.h"
 #include "core/client/client.h"
 #include "core/client/feature_table.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 
 namespace core::client {
 

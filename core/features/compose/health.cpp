@@ -10,7 +10,7 @@
 #include "core/health/placement.h"
 #include "core/health/problems.h"
 #include "core/health/release.h"
-#include "core/model/alloc/stopped_groups.h"
+#include "core/model/alloc/stopping/stopped_groups.h"
 
 namespace core {
 namespace {

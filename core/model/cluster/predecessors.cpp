@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/cluster/predecessors.h"
 
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 #include "core/model/cluster/stopping.h"
 #include "core/model/view.h"
 #include "core/model/volume/csi_rules.h"

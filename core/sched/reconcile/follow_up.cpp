@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 
 namespace core::sched {
 namespace {

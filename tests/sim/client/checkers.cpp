@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/client/task_events.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 #include "tests/sim/client/allocs.h"
 
 namespace sim::client {

@@ -6,7 +6,7 @@
 
 #include "core/base/limits.h"
 #include "core/health/problems.h"
-#include "core/model/alloc/stopped_groups.h"
+#include "core/model/alloc/stopping/stopped_groups.h"
 #include "core/model/job/properties.h"
 
 namespace core::ingress {

@@ -14,7 +14,7 @@
 #include "core/leader/node_data.h"
 #include "core/model/access/members.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/csi_rules.h"

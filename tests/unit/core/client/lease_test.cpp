@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/client/lease/watchdog.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 #include "tests/support/host_volume_scene.h"
 #include "tests/unit/core/client/node.h"
 

@@ -3,7 +3,7 @@
 
 #include "core/base/limits/cluster_names.h"
 #include "core/features/network/model/member.h"
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 #include "core/model/cluster/stopping.h"
 #include "core/model/network/routed_ports.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/alloc/stopped_groups.h"
+#include "core/model/alloc/stopping/stopped_groups.h"
 
 #include "core/model/alloc/kept_container.h"
 #include "core/model/job/depends_on.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "core/model/alloc/stop_time.h"
+#include "core/model/alloc/stopping/stop_time.h"
 
 #include <algorithm>
 
