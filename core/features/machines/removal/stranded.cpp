@@ -94,6 +94,24 @@ void add_rival_copies(const model::StateView& view, const NodeId& node, std::vec
                            " may be on this machine, in " + volume.host_path + "; see `nomad why`"});
 }
 
+// Adds the volumes that the node got after the restored snapshot was saved. Until the node reports its
+// copies, only the roll call knows of them.
+void add_unreported_copies(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
+  const auto record = view.record(model::kRestoreRollRecord);
+  const auto* roll = record ? model::contents_of<model::RestoreRoll>(*record) : nullptr;
+  if (roll == nullptr || !roll->awaited.contains(node) || !roll->later_volumes.contains(node)) return;
+  for (const auto& volume : roll->later_volumes.at(node)) {
+    const auto slash = volume.find('/');
+    const auto ns = volume.substr(0, slash), name = volume.substr(slash + 1);
+    if (std::ranges::none_of(out, [&](const Stranded& one) {
+          return one.kind == StrandedKind::host_volume && one.ns == ns && one.name == name;
+        }))
+      out.push_back({StrandedKind::host_volume, ns, name,
+                     "the newest data of host volume " + quoted(name) +
+                         " may be on this machine, which has not reported since the restore of a snapshot"});
+  }
+}
+
 void add_standbys(const model::StateView& view, const NodeId& node, std::vector<Stranded>& out) {
   view.each<model::VolumeStandby>([&](const model::VolumeStandby& standby) {
     if (standby.node != node || !model::copied_part(standby).has_copy()) return;
@@ -203,6 +221,7 @@ std::vector<Stranded> stranded_by(const model::StateView& view, const NodeId& id
   }
   add_host_volumes(view, id, std::move(writers), moving, out);
   add_rival_copies(view, id, out);
+  add_unreported_copies(view, id, out);
   add_standbys(view, id, out);
   add_last_copies(view, id, out);
   add_earlier_data(view, id, out);

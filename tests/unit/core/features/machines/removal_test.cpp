@@ -5,6 +5,7 @@
 #include "core/features/machines/model/event_removals.h"
 #include "core/features/machines/removal/machines.h"
 #include "core/features/machines/removal/removals.h"
+#include "core/model/settings/restore_roll.h"
 #include "core/server/procedures/runner.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
@@ -207,6 +208,22 @@ TEST_CASE("the volumes of a machine whose node was collected need force", "[remo
   CHECK(prepare(RemoveMachine{s.machine, {}, true}, context).ok());
   s.store_removal(RemovalStage::draining);
   CHECK(s.next_stage() == RemovalStage::stopped);
+}
+
+TEST_CASE("a volume that the restored snapshot has on another node needs force until its node reports",
+          "[removal]") {
+  RemovalScene s;
+  RestoreRoll roll;
+  roll.awaited[s.node->id] = s.node->name;
+  s.store(roll.record());
+  CHECK(s.kinds().empty());
+  roll.later_volumes[s.node->id] = {"default/db", "default/db"};
+  s.store(roll.record());
+  CHECK(s.kinds() == std::vector{StrandedKind::host_volume});
+  CHECK_THAT(stranded_by(s.state, s.node->id).at(0).text, Catch::Contains("host volume \"db\""));
+  roll.awaited = {{NodeId{"other"}, "other"}};
+  s.store(roll.record());
+  CHECK(s.kinds().empty());
 }
 
 TEST_CASE("a sticky disk is stranded unless it can migrate", "[removal]") {
