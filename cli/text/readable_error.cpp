@@ -2,6 +2,7 @@
 #include "cli/text/readable_error.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <vector>
 

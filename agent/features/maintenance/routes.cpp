@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // /v1/cluster/maintenance: the plan, the start and the progress of an upgrade or a reboot, and the files for
 // it.
+#include "agent/config/config.h"
 #include "agent/features/maintenance/role.h"
 #include "agent/features/maintenance/server/uploads.h"
 #include "agent/http/feature_table.h"

@@ -3,6 +3,7 @@
 
 #include "core/base/digests/digest.h"
 #include "core/base/id.h"
+#include "core/base/rng.h"
 
 namespace core::health {
 

@@ -8,6 +8,7 @@
 #include "core/leader/feature_table.h"
 #include "core/model/alloc/hand_over.h"
 #include "core/model/volume/csi_rules.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::leader {
 namespace {

@@ -3,6 +3,7 @@
 
 #include "agent/features/volumes/client/volumes_role.h"
 #include "agent/http/own_node.h"
+#include "agent/http/request_body.h"
 #include "agent/http/routes.h"
 #include "core/features/volumes/client/transfers.h"
 

@@ -2,6 +2,7 @@
 #include "core/features/compose/server/commands.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/base/limits/compose_operations.h"
 #include "core/features/compose/job_kind.h"

@@ -12,6 +12,7 @@
 #include "core/features/git/server/removal.h"
 #include "core/features/ingress/server/order_steps.h"
 #include "core/model/settings/trial.h"
+#include "core/model/stored_record.h"
 
 namespace core::server {
 namespace {

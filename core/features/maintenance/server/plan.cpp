@@ -12,6 +12,7 @@
 #include "core/features/maintenance/server/node_work.h"
 #include "core/model/node/advertised.h"
 #include "core/model/settings/cluster_level.h"
+#include "core/model/stored_record.h"
 
 namespace core::maintenance {
 namespace {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/features/volumes/standby/failover.h"
+#include "core/model/stored_record.h"
 
 namespace core::server {
 namespace {

@@ -7,6 +7,7 @@
 
 #include "core/features/volumes/model/inventory.h"
 #include "core/leader/agenda.h"
+#include "core/model/log/change.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
