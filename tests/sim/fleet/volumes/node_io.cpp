@@ -109,12 +109,17 @@ void VolumeIo::carry_out(const StartHold::Output& out) {
 // Sizes and times of directories are not simulated.
 void VolumeIo::carry_out(const Snapshotter::Output& out) {
   namespace snapshots = core::client::snapshots;
+  // A task that does not wait for its deployment's snapshot has the time to overtake it.
+  const auto delay_of = [](const auto& request) -> core::Duration {
+    const auto* round = std::get_if<snapshots::Round>(&request);
+    return round != nullptr && !round->deployments.empty() ? 2s : 0s;
+  };
   for (const auto& call : out.calls.started) {
     const auto reply = snapshotter_.reply_to<Snapshotter::Replied>(call.id);
     if (const auto* inventory = std::get_if<core::model::NodeInventory>(&call.request))
       tools_.report(*inventory, reply);
     else
-      tools_.process.in({}, [this, reply, request = call.request] {
+      tools_.process.in(delay_of(call.request), [this, reply, request = call.request] {
         if (const auto* round = std::get_if<snapshots::Round>(&request))
           reply(run_round(machine_.volumes, machine_.pool, machine_.snapshots, *round,
                           machine_.fleet.world.wall()));
