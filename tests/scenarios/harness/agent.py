@@ -117,7 +117,7 @@ class Agent:
 
     def command(self, *words: Any, program: str | None = None) -> tuple[int, str]:
         done = subprocess.run([program or self.program, *words], env={**os.environ, 'NOMAD_ADDR': self.url, 'NOMAD_TOKEN': self.token},
-                              capture_output=True, text=True, timeout=90 * host.PATIENCE, cwd=host.WORK)
+                              capture_output=True, text=True, timeout=90, cwd=host.WORK)
         return done.returncode, done.stdout + done.stderr
 
     def run(self, job: str, *flags: str) -> None:

@@ -47,7 +47,7 @@ class Machine:
 
     def run(self, script: str) -> tuple[int, str]:
         done = subprocess.run(self.words(script), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              text=True, timeout=self.COMMAND_SECONDS_MAX * host.PATIENCE)
+                              text=True, timeout=self.COMMAND_SECONDS_MAX)
         return done.returncode, done.stdout
 
     def ok(self, script: str) -> str:
