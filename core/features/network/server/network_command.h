@@ -11,7 +11,7 @@
 namespace core::server {
 
 // Errc::invalid: the range is in use otherwise. Errc::conflict: jobs use the network, so it can neither be
-// switched off nor get another range.
+// switched off nor get another range. Errc::busy: the same, until their tasks have stopped.
 struct SwitchNetwork {
   static constexpr const char* kName = "Cluster.SwitchNetwork";
   static constexpr std::uint16_t kMethod = 160;

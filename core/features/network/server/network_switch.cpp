@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/features/network/model/reach.h"
 #include "core/features/network/server/network_command.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
@@ -11,22 +10,34 @@
 namespace core::server {
 namespace {
 
+bool joins(const model::TaskGroup& group) {
+  return !group.networks.empty() && group.networks.front().mode == model::NetworkMode::cluster;
+}
+
+// Also true before the scheduler has passed on the stop of its job.
+bool is_ending(const model::Allocation& alloc, const model::StateView& view) {
+  const auto job = view.job(alloc.job_key());
+  return alloc.server_terminal() || !job || job->stop;
+}
+
 Status check_network_unused(const model::StateView& view) {
-  std::string user;
+  std::string user, ending;
   view.each_job([&](const model::JobPtr& job) {
-    const auto joins = [](const model::TaskGroup& group) {
-      return !group.networks.empty() && group.networks.front().mode == model::NetworkMode::cluster;
-    };
     if (user.empty() && !job->stop && job->status != model::JobStatus::dead &&
         std::ranges::any_of(job->groups, joins))
       user = fmt::format("job {} in namespace {}", core::quoted(job->id.text), core::quoted(job->ns));
   });
   view.each_node([&](const model::NodePtr& node) {
-    if (user.empty() && !node->away() && model::runs_network_groups(view, node->id))
-      user = "an allocation on node " + core::quoted(node->name);
+    if (!user.empty() || node->away()) return;
+    for (const auto& alloc : view.pick_on(node->id, model::holds_room))
+      if (const auto* group = alloc->job ? alloc->job->group(alloc->task_group) : nullptr;
+          group && joins(*group))
+        (is_ending(*alloc, view) ? ending : user) = "an allocation on node " + core::quoted(node->name);
   });
-  if (user.empty()) return ok_status();
-  return Error{Errc::conflict, user + " uses the cluster network: stop it first"};
+  if (!user.empty()) return Error{Errc::conflict, user + " uses the cluster network: stop it first"};
+  if (ending.empty()) return ok_status();
+  // A switch would cut the connections that its tasks need to end cleanly.
+  return Error{Errc::busy, ending + " is still stopping in the cluster network: try again when it has ended"};
 }
 
 // Nodes check their routes themselves, later. Their addresses are known now.

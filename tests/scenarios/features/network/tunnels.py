@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The cluster network between nodes. The scenario's own network is the internet."""
 import json
+import os
 import re
 import subprocess
 import time
@@ -78,8 +79,8 @@ class Task:
         return self.fetch(other) == b'hello\n'
 
 
-def run_sites(admin: Machine, names: str) -> dict[str, Task]:
-    admin.write('sites.hcl', f'job "sites" {{\ntype = "system"\n{group("site", SITE)}}}')
+def run_sites(admin: Machine, names: str, script: str = SITE) -> dict[str, Task]:
+    admin.write('sites.hcl', f'job "sites" {{\ntype = "system"\n{group("site", script)}}}')
     admin.ok('nomad job run -detach sites.hcl')
     return {name: Task(f'on-{name}-') for name in names}
 
@@ -195,7 +196,7 @@ def switch(results: Results) -> None:
     a.ok(f'mount --bind /dev/null {program}')
     printed = a.set_up('nomad cluster init -network-range 172.20.0.0/16')
     results.check(has_module or 'package wireguard-go' in printed, f'init does not name the package: {printed}')
-    task = run_sites(a, 'a')['a']
+    task = run_sites(a, 'a', f'trap "" INT TERM; {SITE}')['a']  # it ends only at its kill_timeout
     results.check(task.ip.startswith('172.20.'), f'a single node runs a task at {task.ip}')
     await_all_pairs({'a': task})
 
@@ -205,12 +206,12 @@ def switch(results: Results) -> None:
     wanted = ['172.20.5.0/24 on eth0'] + ([] if has_module else ['package wireguard-go'])
     host.until('both nodes are problems', lambda: all(text in ' '.join(a.ok('nomad why').split()) for text in wanted))
     a.ok(f'umount {program}; nomad job stop -purge sites')
-    host.until('the range can change', lambda: a.run('nomad network enable -range 172.21.0.0/16')[0] == 0)
+    said = a.ok('nomad network enable -range 172.21.0.0/16')
+    results.check(not os.path.exists(f'/proc/{task.pid}'), f'the range changes under a task that is stopping: {said}')
     await_nodes(a, 2)
     tasks = run_sites(a, 'ab')
     await_all_pairs(tasks)
-    a.ok('nomad job stop -purge sites')
-    host.until('the network can be switched off', lambda: a.run('nomad network disable')[0] == 0)
+    a.ok('nomad job stop -purge sites && nomad network disable')
     host.until('the devices are gone', lambda: not any('nomad-wg' in one.ok('ip -br link') for one in (a, b)))
     results.check('172.21.0.0/16' in a.ok('nomad network enable'), 'the network does not get its last range again')
     results.equal('the nodes when the command returns', [one['State'] for one in network(a).values()], ['ready'] * 2)

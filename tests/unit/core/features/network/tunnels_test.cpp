@@ -158,6 +158,29 @@ TEST_CASE("the switch refuses a range that has a node's address, and repeats not
   CHECK(std::holds_alternative<server::Answer>(s.prepare({true, ""}).value()));
 }
 
+TEST_CASE("the switch waits for tasks that are stopping, unless their node is down") {
+  PeerScene s;
+  s.write({.only_if = {}, .records = {ClusterNetwork{true, "10.224.0.0/11"}.record()}, .removed = {}});
+  auto node = offering(1, 1);
+  s.put(node);
+  auto job = test::JobBuilder("shop").group("web").task("web").build();
+  job.groups[0].networks.emplace_back().mode = NetworkMode::cluster;
+  test::AllocBuilder alloc(std::make_shared<const Job>(job), std::make_shared<const Node>(node), 0);
+  alloc.desired(GENERATE(DesiredStatus::run, DesiredStatus::stop));  // its job is purged
+  s.apply({AllocChanged{alloc.client(ClientStatus::running).share()}});
+  const auto command = GENERATE(server::SwitchNetwork{false}, server::SwitchNetwork{true, "10.80.0.0/13"});
+  const auto early = s.prepare(command);
+  REQUIRE_FALSE(early.ok());
+  CHECK(early.error().code == Errc::busy);
+
+  SECTION("they end") { s.apply({AllocChanged{alloc.client(ClientStatus::complete).share()}}); }
+  SECTION("the node is down") {
+    node.status = NodeStatus::down;
+    s.put(node);
+  }
+  CHECK(std::holds_alternative<server::Write>(s.prepare(command).value()));
+}
+
 TEST_CASE("tunnels reach nodes behind one NAT, at a second address, and over a narrow path") {
   TunnelScene s;
   s.world.dead_addresses.insert("198.51.100.1");
