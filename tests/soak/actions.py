@@ -7,10 +7,12 @@ import json
 import pathlib
 import random
 import re
+import shlex
 import time
 from collections.abc import Callable, Iterator
 
 import applications
+import journal
 from features.network.five_hosts import until
 from harness import host
 from ledger import Span
@@ -211,6 +213,16 @@ def full_disk(turn: Turn) -> Iterator[None]:
     yield
 
 
+def undelete_as_advised(turn: Turn, volume: str, said: str) -> None:
+    """A move leaves a copy in the trash, which can be newer than the backups. It excuses the writes after its time."""
+    for copy in json.loads(turn.premises.insist(f'nomad volume copies -json {shlex.quote(volume)}')):
+        if copy['Kind'] == 'trash' and copy['Command'] in said:
+            journal.note(f'  as advised: {copy["Command"]}')
+            if turn.premises.type(copy['Command'])[0] == 0:
+                turn.losses.add(volume, 'restore', Span(moment(copy['Time']), time.time()))
+            return
+
+
 def loss(turn: Turn) -> Iterator[None]:
     """As docs/operating/lost-machines.md says. The volumes without backups have only settings and logs."""
     premises, name = turn.premises, turn.machine.name
@@ -222,8 +234,12 @@ def loss(turn: Turn) -> Iterator[None]:
         for volume in premises.ask('/v1/volumes?type=host'):
             if volume.get('StandbyStatus') and premises.homes().get(volume['Name']) is turn.machine:
                 premises.type(f'nomad volume failover {volume["Name"]}')
-        turn.losses.restored |= {volume for volume, home in premises.homes().items() if home is turn.machine}
+        lost = {volume for volume, home in premises.homes().items() if home is turn.machine}
+        turn.losses.restored |= lost
         code, said = premises.type('nomad volume restore -lost')
+        if 'undelete -replace' in said:
+            for one in sorted(lost):
+                undelete_as_advised(turn, one, said)
         premises.follow(said, r'volume delete .*|procedure cancel \w+')
         return code == 0
     until(f'no volume is left on {name}', nothing_is_left, 600)
