@@ -79,7 +79,8 @@ Error not_submitted(const Error& error) {
 }
 
 // Running an unchanged file again makes neither a version nor a deployment, so there is none to follow. A
-// token that may submit the job but not read it learns nothing.
+// token that may submit the job but not read it learns nothing. With -detach the outcome of this request's
+// own deployment does not count, however soon it is known.
 core::Status check_not_failed(const Call& call, const core::model::Job& job, core::json::Value reply) {
   Registration version;
   std::vector<core::model::Deployment> deployments;
@@ -90,7 +91,8 @@ core::Status check_not_failed(const Call& call, const core::model::Job& job, cor
     return core::ok_status();
   for (const auto& deployment : deployments)
     if (deployment.job_spec_modify_index == version.version &&
-        deployment.status == core::model::DeploymentStatus::failed)
+        deployment.status == core::model::DeploymentStatus::failed &&
+        (!call.has("detach") || deployment.create_index < version.request))
       return Error{Errc::rejected,
                    "Error running job: deployment " + core::quoted(call.id(deployment.id.text)) +
                        " of version " + std::to_string(deployment.job_version) + " has failed: " +
