@@ -148,7 +148,7 @@ def project(release: int) -> str:
     return json.dumps({'services': {
         'db': {'image': image, 'restart': 'always', 'stop_signal': 'SIGKILL', 'volumes': ['data:/data'],
                'x-ingress': {'host': 'shop.example.com', 'port': 80},
-               'command': ['nc', '-ll', '-p', '80', '-e', 'sh', '-c', 'head -n 1 | grep . >/tmp/new && cat /tmp/new >/data/lines; echo done']},
+               'command': ['nc', '-ll', '-p', '80', '-e', 'sh', '-c', 'read -r line && echo $$line >/data/lines && echo done']},
         'migrate': {'image': image, 'depends_on': ['db'], 'command': ['sh', '-c', f'until echo schema-{release} | nc db 80 | grep done; do sleep 0.1; done']}},
         'volumes': {'data': {'x-snapshots': {'keep': '1h', 'every': '1h'}, 'x-backup': {'to': '/var/backups/nomad'}}}})
 
