@@ -128,14 +128,19 @@ core::Result<Source> await_next_poll(const Call& call, const Source& last, core:
 // Returns when the repository has long been unreadable, or with an error of the API.
 core::Status poll_until_outage(const Call& call, const std::string& name) {
   TRY(auto source, await_next_poll(call, {.name = name}, {}));
+  // The leader drops the webhooks of the second after a poke, so one look must begin after that second,
+  // whatever has caused a look in between. There may have been a poke just before this start.
+  auto poke_seen = call.context.now();
   for (auto poked = source.poked;;) {
+    if (std::exchange(poked, source.poked) != source.poked) poke_seen = call.context.now();
+    const auto since_poke = call.context.now() - poke_seen;
+    const bool was_poked = since_poke >= core::Duration::zero() && since_poke < kPollAfterPoke;
     TRY(const auto report, look_at_repository(call, source));
     const bool is_outage = !report.error.empty() && source.failing_since.at.set() &&
                            call.context.now() - source.failing_since.at > core::limits::kGitOutageMax;
     if (is_news(report, source))
       TRY(call.api.put(repository_path(name) + "/branches", core::to_json(report)));
     if (is_outage) return call.err("Cannot read the repository: " + report.error), core::ok_status();
-    const bool was_poked = std::exchange(poked, source.poked) != source.poked;
     TRY(source, await_next_poll(call, source,
                                 was_poked              ? kPollAfterPoke
                                 : report.error.empty() ? source.settings.poll
