@@ -4,15 +4,14 @@
 #include <algorithm>
 
 #include "core/features/network/server/network_command.h"
+#include "core/model/network/modes.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
 namespace {
 
-bool joins(const model::TaskGroup& group) {
-  return !group.networks.empty() && group.networks.front().mode == model::NetworkMode::cluster;
-}
+bool joins(const model::TaskGroup& group) { return model::cluster_network_of(group) != nullptr; }
 
 // Also true before the scheduler has passed on the stop of its job.
 bool is_ending(const model::Allocation& alloc, const model::StateView& view) {
