@@ -17,7 +17,8 @@ inline constexpr FeatureLevel kLevel3{3};  // release 0.3, the first that announ
 inline constexpr FeatureLevel kLevel4{4};  // release 0.4
 inline constexpr FeatureLevel kLevel5{5};  // release 0.5
 inline constexpr FeatureLevel kLevel6{6};  // release 0.6
-inline constexpr FeatureLevel kNewestLevel = kLevel6;
+inline constexpr FeatureLevel kLevel7{7};  // release 0.7
+inline constexpr FeatureLevel kNewestLevel = kLevel7;
 // The level that this program announces; see version.cpp.
 extern const FeatureLevel kOwnLevel;
 

@@ -6,7 +6,7 @@
 
 namespace core {
 
-[[gnu::weak]] extern constinit const std::string_view kOwnVersion = "0.6.0";
+[[gnu::weak]] extern constinit const std::string_view kOwnVersion = "0.7.0";
 [[gnu::weak]] extern constinit const FeatureLevel kOwnLevel = kNewestLevel;
 
 }  // namespace core

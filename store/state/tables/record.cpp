@@ -17,12 +17,12 @@ Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::R
   const auto& record = *mark.now;
   if (key == model::kLevelRecord && model::stored_level(mark.now) >= core::kLevel5) {
     TRY(add_procedures_view(rows.db()));
-    const bool is_level5 = model::stored_level(mark.now) == core::kLevel5;
+    const auto level = std::min(model::stored_level(mark.now), core::kNewestLevel);
     for (const auto* feature : features())
-      for (const auto& view : is_level5 ? std::span<const View>() : feature->views)
+      for (const auto& view : level == core::kLevel5 ? std::span<const View>() : feature->views)
         TRY(rows.db().execute(
             fmt::format("DROP VIEW IF EXISTS {0}; CREATE VIEW {0} AS {1}", view.name, view.select())));
-    TRY(rows.db().set_user_version(is_level5 ? kLevel5SchemaVersion : kLevel6SchemaVersion));
+    TRY(rows.db().set_user_version(schema_version_at(level)));
   }
   TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),
                                  .name = record.name,

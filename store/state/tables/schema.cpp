@@ -427,7 +427,7 @@ Status migrate(Connection& db) {
   if (found < 0 || found > kSchemaVersion)
     return Error{Errc::unsupported, db.path() + ": schema version " + std::to_string(found) +
                                         " is not known; this release reads up to " +
-                                        std::to_string(kLevel6SchemaVersion)};
+                                        std::to_string(kNewestSchemaVersion)};
   TRY(auto transaction, Transaction::begin(db, Transaction::Kind::write));
   if (found == 0) {
     TRY(create(db));

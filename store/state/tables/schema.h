@@ -12,15 +12,18 @@ namespace store::state {
 
 inline constexpr std::int32_t kApplicationId = 0x6e6d7374;  // "nmst"
 inline constexpr std::int32_t kSchemaVersion = 15;
-// The same tables in a cluster of kLevel5 or kLevel6. Earlier releases cannot read all of its rows and log
+// The same tables in a cluster of kLevel5 or later. Earlier releases cannot read all of its rows and log
 // entries, and refuse the version. A file gets it with the level and not by a migration, so until then one
 // can go back.
-inline constexpr std::int32_t kLevel5SchemaVersion = 16, kLevel6SchemaVersion = 17;
-static_assert(core::kNewestLevel == core::kLevel6 && kSchemaVersion < kLevel5SchemaVersion,
-              "a new feature level or migration needs a version that the last release refuses");
+constexpr std::int32_t schema_version_at(core::FeatureLevel level) {
+  return 16 + static_cast<std::int32_t>(level.value - core::kLevel5.value);
+}
+inline constexpr std::int32_t kNewestSchemaVersion = schema_version_at(core::kNewestLevel);
+static_assert(kSchemaVersion < schema_version_at(core::kLevel5),
+              "a migration needs a version that the last release refuses");
 
 inline bool has_current_tables(std::int32_t version) {
-  return version >= kSchemaVersion && version <= kLevel6SchemaVersion;
+  return version >= kSchemaVersion && version <= kNewestSchemaVersion;
 }
 
 // Brings the schema of an open database to kSchemaVersion, in one transaction. An empty database gets the

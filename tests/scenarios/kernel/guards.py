@@ -89,7 +89,7 @@ def proofs(release: str, results: Results) -> None:
     clients = [client(0, [0]), client(1, [1]), client(2, [1], programs.path(release))]
     api = servers[0]
     allocations = tick_everywhere(api, 3)
-    host.until('the level is 6', lambda: ':6' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
+    host.until('the level is 7', lambda: ':7' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
     use_nodes(results, [*servers, clients[0]], allocations)
     revoke_during_stream(results, api, api, allocations['c2'])
     revoke_during_stream(results, api, clients[0], allocations['c1'])

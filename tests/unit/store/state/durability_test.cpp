@@ -138,7 +138,7 @@ TEST_CASE("a file that cannot be trusted is refused", "[state]") {
     CHECK(refusal(path).code == Errc::corrupt);
   }
   SECTION("of a later release") {
-    run(path, "PRAGMA user_version = " + std::to_string(store::state::kLevel6SchemaVersion + 1));
+    run(path, "PRAGMA user_version = " + std::to_string(store::state::kNewestSchemaVersion + 1));
     CHECK(refusal(path).code == Errc::unsupported);
   }
   SECTION("an allocation without the version it was placed from") {

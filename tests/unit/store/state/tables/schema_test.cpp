@@ -51,8 +51,8 @@ TEST_CASE("a database through all migrations has the schema of a new one", "[sta
 }
 
 TEST_CASE("a database keeps the version of release 0.4 until the feature level rises", "[state][schema]") {
-  const auto [level, version] =
-      GENERATE(std::pair(core::kLevel4, 15), std::pair(core::kLevel5, 16), std::pair(core::kLevel6, 17));
+  const auto [level, version] = GENERATE(std::pair(core::kLevel4, 15), std::pair(core::kLevel5, 16),
+                                         std::pair(core::kLevel6, 17), std::pair(core::kLevel7, 18));
   const test::TempDir directory;
   const auto path = directory / "state.db";
   test::Scene(path).done(core::model::RecordsChanged{
