@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 #include "core/base/text/ascii.h"
+#include "core/container/options.h"
+#include "core/features/compose/job/folders.h"
+#include "core/features/compose/read/scalars.h"
 #include "core/features/ingress/requested_routes.h"
 
 namespace core::compose {
@@ -46,6 +49,48 @@ std::set<std::string> claims_of_service(model::Job job, const std::string& name)
   return claims_of(job);
 }
 
+// The paths of the node and the volumes of its engine that the job's containers mount.
+std::vector<container::Mount> outside_mounts(const model::Job& job) {
+  std::vector<container::Mount> out;
+  for (const auto& group : job.groups)
+    for (const auto& task : group.tasks) {
+      auto options = container::read_options(container::config_text(task), true);
+      if (!options.ok()) continue;  // no container
+      for (auto& mount : options->spec.mounts) {
+        if (mount.kind == container::Mount::Kind::tmpfs || mount.source.empty()) continue;
+        if (mount.kind == container::Mount::Kind::bind) mount.source = cleaned_path(mount.source);
+        out.push_back(std::move(mount));
+      }
+    }
+  return out;
+}
+
+// Volumes of the engine with two names may have one device, such as a share of an NFS server.
+bool share_files(const container::Mount& a, const container::Mount& b) {
+  if (a.kind != b.kind) return false;
+  if (a.kind == container::Mount::Kind::bind)
+    return drafting::is_below(a.source, b.source) || drafting::is_below(b.source, a.source);
+  const bool in_memory = a.volume_options.contains("type") && a.volume_options.at("type") == "tmpfs";
+  return a.source == b.source ||
+         (a.volume_options.contains("device") && a.volume_options == b.volume_options && !in_memory);
+}
+
+Status check_outside_mounts(const std::string& source, const model::Job& original, const model::Job& job) {
+  const auto theirs = outside_mounts(original);
+  for (const auto& mount : outside_mounts(job))
+    for (const auto& other : theirs)
+      // An agent that watches the whole node has no data there.
+      if (!mount.has("ro") && share_files(mount, other) && !(other.source == "/" && other.has("ro")))
+        return Error{
+            Errc::rejected,
+            fmt::format("The project would write to {} of {} itself, and not to a copy; mount something "
+                        "else at {}, or make that mount read-only",
+                        quoted(mount.source), source, mount.target)};
+  return ok_status();
+}
+
+}  // namespace
+
 Status check_no_shared_writes(const model::Job& original, const model::Job& job) {
   for (const auto& group : job.groups)
     for (const auto& [label, request] : group.volumes)
@@ -55,10 +100,8 @@ Status check_no_shared_writes(const model::Job& original, const model::Job& job)
             return Error{Errc::rejected, "The project would write to volume " + quoted(request.source) +
                                              " of " + original.id.text +
                                              " itself, and not to a copy; remove its `name` or `external`"};
-  return ok_status();
+  return check_outside_mounts(original.id.text, original, job);
 }
-
-}  // namespace
 
 std::string copied_project(const model::Job& job) {
   const auto found = job.meta.find(kDataFromMeta);
@@ -68,6 +111,8 @@ std::string copied_project(const model::Job& job) {
 Result<std::vector<std::string>> make_copy_of(const std::string& source, const model::Job* original,
                                               const model::Job* registered, model::Job& job) {
   if (original != nullptr) TRY(check_no_shared_writes(*original, job));
+  // Only the volumes of the original are left. It has probably had the files of this new copy.
+  if (original == nullptr && registered == nullptr) TRY(check_outside_mounts(source, job, job));
   std::set<std::string> said;
   job.meta[kDataFromMeta] = source;
   for (auto& group : job.groups)
