@@ -53,22 +53,6 @@ core::Result<int> pull_images(Call& call) {
   return code;
 }
 
-core::Result<int> scale_services(Call& call) {
-  TRY(auto options, read_options(call));
-  options.keep = call.has("no-deps") ? Keep::named : Keep::named_and_needed;
-  for (const auto& word : call.words) {
-    const auto equals = word.find('=');
-    if (equals == std::string::npos || !core::parse_integer<std::uint32_t>(word.substr(equals + 1)))
-      return call.misused("Write service=number, not " + core::quoted(word));
-    set_scale(options, options.services.emplace_back(word.substr(0, equals)), word.substr(equals + 1));
-  }
-  const project::LocalFiles files;
-  Rollout how{.builds = {project::Builds::Do::expect_pushed}, .remove_orphans = false, .until_started = true};
-  TRY(how.env, project::add_stored_env(call, options, files, project::EnvUse::deploy));
-  TRY(const auto done, roll_out(call, options, files, how));
-  return done.code;
-}
-
 core::Result<bool> have_ended(const Call& call, const std::string& project, int& code) {
   TRY(const auto containers, containers_of(call, project));
   code = 0;
@@ -146,12 +130,6 @@ Commands further_commands() {
                             flag("quiet", "Short: -q. Print only errors.")}),
         "A node pulls each image. A service gets it at its next 'compose up'."},
        pull_images},
-      {{"compose scale",
-        "Sets the number of containers of services",
-        {"service=n..."},
-        with_project_flags({flag("no-deps", "Do not start or update the services that these depend on.")}),
-        "Like 'compose up -d --scale' for these services, but it builds nothing and keeps orphans."},
-       scale_services},
       {{"compose version",
         "Prints the release",
         {},

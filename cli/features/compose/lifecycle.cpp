@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// `compose stop`, `start`, `restart`, `kill` and `rm`. They act on the registered job, and apply no change of
-// the files.
+// `compose stop`, `start`, `restart`, `scale`, `kill` and `rm`. They act on the registered job, and apply no
+// change of the files.
 #include <fmt/format.h>
 #include <unistd.h>
 #include <algorithm>
@@ -10,7 +10,9 @@
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/waiting.h"
 #include "core/base/text/ascii.h"
-#include "core/model/job/depends_on.h"
+#include "core/base/text/integer.h"
+#include "core/features/compose/decisions/scaling.h"
+#include "core/features/compose/job_notes.h"
 
 namespace cli::compose {
 namespace {
@@ -117,13 +119,7 @@ core::Result<int> start_named(const Call& call, const Stack& stack, const Names&
       call.err("Warning: service " + core::quoted(name) +
                " has no container to start; 'nomad compose up' creates one");
   if (named.empty()) return 0;
-  auto services = named;
-  for (std::size_t known = 0; std::exchange(known, services.size()) != services.size();)
-    for (const auto& group : stack.job->groups)
-      for (const auto& text : group.depends_on)
-        if (const auto awaited = core::model::read_dependency(text);
-            awaited && core::compose::has_service(group, services))
-          services.insert(awaited->group);
+  const auto services = core::compose::with_dependencies(*stack.job, named);
   warn_of_edited_files(call, stack, services);
   TRY(resume_schedules(call, stack, services));
   TRY(const auto now, progress_of(call, *stack.job));
@@ -226,7 +222,74 @@ core::Result<int> remove_named(const Call& call, const Stack& stack, const Names
   return call.has("volumes") ? delete_anonymous_volumes(call, stack, removed) : 0;
 }
 
+using Counts = std::map<std::string, std::int64_t>;
+
+core::Result<int> scale_registered(const Call& call, const std::string& project, const Counts& counts) {
+  TRY(await_unlock(call, project, {}));
+  TRY(auto job, registered_job(call, project));
+  if (!job || job->stop) return core::Error{core::Errc::conflict, not_running_text(project)};
+  TRY(const auto now, progress_of(call, std::move(*job)));
+  TRY(auto scaled, core::compose::scale_groups(now, counts, call.has("no-deps")));
+  std::string evaluation;
+  if (core::to_json(scaled.job) != core::to_json(now.job)) {
+    TRY(evaluation, submit_change(call, now, scaled.services, std::move(scaled.job)));
+  }
+  return follow_services(call, project, scaled.services, {.until_started = true}, evaluation);
+}
+
+// Only the files describe a service that the project lacks. Those that it has stay as they are.
+core::Result<int> add_scaled(Call& call, const Counts& counts) {
+  TRY(auto options, read_options(call));
+  using Keep = core::compose::ReadOptions::Keep;
+  options.keep = call.has("no-deps") ? Keep::named : Keep::named_and_needed;
+  for (const auto& [service, count] : counts)
+    set_scale(options, options.services.emplace_back(service), std::to_string(count));
+  const project::LocalFiles files;
+  Rollout how{.builds = {project::Builds::Do::expect_pushed},
+              .keep_running = true,
+              .remove_orphans = false,
+              .until_started = true};
+  TRY(how.env, project::add_stored_env(call, options, files, project::EnvUse::deploy));
+  TRY(const auto done, roll_out(call, options, files, how));
+  return done.code;
+}
+
+core::Result<int> scale_services(Call& call) {
+  Counts asked, registered, added;
+  for (const auto& word : call.words) {
+    const auto equals = word.find('=');
+    const auto count = equals == std::string::npos
+                           ? std::nullopt
+                           : core::parse_integer<std::uint32_t>(word.substr(equals + 1));
+    if (!count) return call.misused("Write service=number, not " + core::quoted(word));
+    asked[word.substr(0, equals)] = *count;
+  }
+  TRY(const auto stack, find_own_stack(call));
+  const auto running = stack.job && !stack.job->stop ? services_of(*stack.job) : Names();
+  Names named;
+  for (const auto& one : asked) {
+    (running.contains(one.first) ? registered : added).insert(one);
+    named.insert(one.first);
+  }
+  if (stack.files) TRY(check_services(stack, {named.begin(), named.end()}));
+  if (stack.job) TRY(core::compose::check_orphans_spared(*stack.job, stack.checkout.doubtful_orphans, named));
+  if (stack.job && !added.empty() && !core::compose::deployed_commit(*stack.job).empty())
+    return not_in_release(*stack.job, added.begin()->first);
+  TRY(const int code, registered.empty() ? 0 : scale_registered(call, stack.name, registered));
+  return code != 0 || added.empty() ? code : add_scaled(call, added);
+}
+
 }  // namespace
+
+core::Result<int> start_registered(const Call& call, const core::model::Job& job, const Names& services) {
+  const auto known = job.stop ? Names() : services_of(job);
+  for (const auto& name : services)
+    if (!known.contains(name)) return not_in_release(job, name);
+  TRY(const auto now, progress_of(call, job));
+  const auto all = core::compose::with_dependencies(job, services);
+  TRY(const int code, start_again(call, now, all, job));
+  return code != 0 ? code : follow_services(call, job.id.text, all, {}, "");
+}
 
 core::Result<int> restart(Call& call) {
   return call.words.empty() ? on_services<restart_named>(call)
@@ -249,6 +312,13 @@ Commands lifecycle_commands() {
              flag("volumes",
                   "Short: -v. Move their anonymous volumes, and those of their images, to the trash.")})},
        on_services<remove_named>},
+      {{"compose scale",
+        "Sets the number of containers of services",
+        {"service=n..."},
+        with_project_flags({flag("no-deps", "Do not start the services that these depend on.")}),
+        "It applies no change of the files or values. Only a service that the project lacks is added from "
+        "them, without a build."},
+       scale_services},
       {{"compose start",
         "Starts the services that are stopped or have ended",
         {"[service...]"},

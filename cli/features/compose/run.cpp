@@ -15,7 +15,9 @@
 #include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/project/checkout_guard.h"
+#include "cli/features/compose/project/data_from.h"
 #include "cli/features/compose/project/images.h"
+#include "cli/features/compose/project/release_files.h"
 #include "cli/features/compose/project/seeds.h"
 #include "cli/features/compose/up.h"
 #include "core/base/rng.h"
@@ -132,9 +134,11 @@ HeldCommand hold_container(Node& service) {
   return out;
 }
 
-// Starts the service's dependencies that are not running yet. Returns the exit code.
+// Starts the service's dependencies that are not running yet. `release`: the job of a project that only git
+// runs may change, or null. Returns the exit code.
 core::Result<int> start_dependencies(const Call& call, core::compose::ReadOptions options,
-                                     const project::LocalFiles& files, Rollout how) {
+                                     const project::LocalFiles& files, const core::model::Job* release,
+                                     Rollout how) {
   options.keep = core::compose::ReadOptions::Keep::named_and_needed;
   TRY(const auto read, core::compose::read_project(options, files));
   options.services.clear();
@@ -147,6 +151,8 @@ core::Result<int> start_dependencies(const Call& call, core::compose::ReadOption
   Call inner(context, call.spec, call.spelling, false);
   TRY(inner.parse({call.word(0)}));
   inner.api = call.api;
+  if (release != nullptr)
+    return start_registered(inner, *release, {options.services.begin(), options.services.end()});
   how.keep_running = true;
   how.remove_orphans = call.has("remove-orphans");
   TRY(const auto done, roll_out(inner, options, files, std::move(how)));
@@ -316,14 +322,17 @@ core::Result<int> run(Call& call) {
   TRY(auto options, read_options(call));
   options.services = {call.word(0)};
   options.keep = core::compose::ReadOptions::Keep::named;
+  const auto directory = options.working_directory;
+  project::ReleaseFiles release;
+  TRY(release.open(call, call.all("env"), options, files));
   // The flags may name variables too. The project's directory, which is not known yet, matters only to
   // mounts.
-  options.overrides.set(call.word(0),
-                        flags_as_service(call, options.working_directory, options.working_directory));
+  options.overrides.set(call.word(0), flags_as_service(call, directory, options.working_directory));
   TRY(const auto env, project::add_stored_env(call, options, files, project::EnvUse::deploy));
   options.overrides = {};
   TRY(const auto written, core::compose::read_project(options, files));
-  options.overrides.set(call.word(0), flags_as_service(call, options.working_directory, written.directory));
+  TRY(project::check_stored_values_apply(options, written));
+  options.overrides.set(call.word(0), flags_as_service(call, directory, written.directory));
   TRY(auto builds, read_build_flags(call, options, files));
   builds.quiet = builds.quiet || call.has("quiet");
   TRY(auto read, core::compose::read_project(options, files));
@@ -340,6 +349,7 @@ core::Result<int> run(Call& call) {
   project::Pinning pinning(call, read, registered,
                            {.quiet = call.has("quiet") || call.has("quiet-pull"), .one_off = one_off});
   TRY(const auto draft, pinning.translate());
+  TRY(project::check_run_in_copy(call, registered, draft.job));
   print_warnings(call, draft.warnings);
   for (const auto& mount : call.all("volume"))
     if (mount.starts_with('.') && !mount.ends_with(":ro"))
@@ -351,7 +361,7 @@ core::Result<int> run(Call& call) {
   if (!call.has("no-deps")) {
     TRY(const int code,
         start_dependencies(
-            call, options, files,
+            call, options, files, release.is_from_git() && registered ? &*registered : nullptr,
             {.builds = builds, .warned = {draft.warnings.begin(), draft.warnings.end()}, .env = env}));
     if (code != 0) return code;
   }

@@ -44,6 +44,12 @@ core::Error foreign_job(const std::string& name) {
               " was not made of a Compose file. Give the project another name with -p."};
 }
 
+core::Error not_in_release(const core::model::Job& job, const std::string& service) {
+  return {core::Errc::conflict, "Project " + core::quoted(job.id.text) +
+                                    " is deployed from git, and does not run the service " + service +
+                                    ". Only a push or 'nomad git deploy' adds it. Nothing was changed."};
+}
+
 core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix) {
   TRY(const auto jobs,
       call.read<std::vector<ListedJob>>("Error querying jobs", "/v1/jobs", {{"prefix", prefix}}));

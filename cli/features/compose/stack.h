@@ -27,6 +27,8 @@ core::Error foreign_job(const std::string& name);
 inline std::string not_running_text(const std::string& project) {
   return "Project " + core::quoted(project) + " is not running; 'nomad compose up' starts it";
 }
+// The error for a service that a command would have to add to a project that is deployed from git.
+core::Error not_in_release(const core::model::Job& job, const std::string& service);
 core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix);
 // The ids of the jobs of `compose run` begin with this. A project's name has no dot.
 inline std::string one_off_prefix(const std::string& project) { return project + ".run."; }
@@ -84,6 +86,9 @@ core::Result<core::compose::Progress> progress_of(const Call& call, core::model:
 // Returns the evaluation.
 core::Result<std::string> submit_change(const Call& call, const core::compose::Progress& now,
                                         const Names& services, core::model::Job next);
+// lifecycle.cpp: starts the services and their dependencies as they are registered, and waits until they are
+// healthy. Returns the exit code.
+core::Result<int> start_registered(const Call& call, const core::model::Job& job, const Names& services);
 // waiting.cpp: waits until the services' containers have exited, except on nodes that are down.
 core::Status await_end(const Call& call, const std::string& project, const Names& services);
 // Registers the services as stopped, unless they are already. Call await_end() next.

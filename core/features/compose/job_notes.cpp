@@ -70,4 +70,9 @@ void note_stored_env(model::Job& job, bool used) {
   if (used != uses_stored_env(job)) set_notes(job, kStoredEnvNote, {used ? "yes" : "no"});
 }
 
+std::string deployed_commit(const model::Job& job) {
+  auto word = job.ui ? job.ui->description.substr(0, job.ui->description.find(' ')) : "";
+  return word.find_first_not_of("0123456789abcdef") == std::string::npos ? word : "";
+}
+
 }  // namespace core::compose

@@ -36,4 +36,8 @@ bool uses_stored_env(const model::Job& job);
 // Call it after carry_notes(). A project that has never had stored values gets no note.
 void note_stored_env(model::Job& job, bool used);
 
+// A run of a followed repository begins the job's description with its abbreviated commit. Empty if the
+// project was deployed by hand.
+std::string deployed_commit(const model::Job& job);
+
 }  // namespace core::compose

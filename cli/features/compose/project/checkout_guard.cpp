@@ -7,11 +7,10 @@
 #include <algorithm>
 #include <array>
 
+#include "cli/features/compose/project/git_files.h"
 #include "cli/features/compose/project/requests.h"
-#include "core/base/text/ascii.h"
 #include "core/features/compose/job_kind.h"
 #include "core/features/compose/job_notes.h"
-#include "net/uv/processes/child.h"
 
 namespace cli::project {
 namespace {
@@ -23,18 +22,6 @@ constexpr const char* kCheckoutsItem = "list";
 
 std::string checkouts_path(const std::string& project) { return "compose/" + project + "/checkouts"; }
 
-// Runs git in the folder, and returns the last line of its output. Empty if git is not installed, or fails.
-std::string ask_git(const std::string& folder, std::vector<std::string> words) {
-  using net::uv::Child;
-  words.insert(words.begin(), {"git", "-C", folder});
-  auto git = Child::start({std::move(words), {}, {Child::kNull, Child::kOutput, Child::kNull}});
-  if (!git.ok()) return "";
-  const auto output = git->read_all();
-  if (!output.ok() || !git->wait().ok()) return "";
-  const auto lines = core::ascii::fields(*output, "\n");
-  return lines.empty() ? "" : std::string(lines.back());
-}
-
 std::string folder_on_this_host(const std::string& folder) {
   std::array<char, 256> host{};
   ::gethostname(host.data(), host.size() - 1);
@@ -44,16 +31,16 @@ std::string folder_on_this_host(const std::string& folder) {
 void add_git_facts(const core::compose::Project& files, Checkout& out) {
   const auto& folder = files.directory;
   const auto file =
-      files.files.empty() ? "" : ask_git(folder, {"ls-files", "--full-name", "--", files.files.front()});
+      files.files.empty() ? "" : git_line(folder, {"ls-files", "--full-name", "--", files.files.front()});
   if (file.empty()) return;
   const auto name_begins = file.rfind('/') + 1;
   const auto path = " /" + file.substr(0, name_begins);
   out.file = core::compose::distinct_file_name(file.substr(name_begins));
-  if (ask_git(folder, {"rev-parse", "--is-shallow-repository"}) == "false")
-    if (const auto first = ask_git(folder, {"rev-list", "--max-parents=0", "--first-parent", "HEAD"});
+  if (git_line(folder, {"rev-parse", "--is-shallow-repository"}) == "false")
+    if (const auto first = git_line(folder, {"rev-list", "--max-parents=0", "--first-parent", "HEAD"});
         !first.empty())
       out.history = first + path;
-  if (const auto remote = core::compose::repository_of(ask_git(folder, {"config", "remote.origin.url"}));
+  if (const auto remote = core::compose::repository_of(git_line(folder, {"config", "remote.origin.url"}));
       !remote.empty())
     out.remote = remote + path;
 }

@@ -34,6 +34,17 @@ GitFiles::Paths listed_by_git(const std::string& output) {
 
 }  // namespace
 
+std::string git_line(const std::string& folder, std::vector<std::string> words) {
+  using net::uv::Child;
+  words.insert(words.begin(), {"git", "-C", folder});
+  auto git = Child::start({std::move(words), {}, {Child::kNull, Child::kOutput, Child::kNull}});
+  if (!git.ok()) return "";
+  const auto output = git->read_all();
+  if (!output.ok() || !git->wait().ok()) return "";
+  const auto lines = core::ascii::fields(*output, "\n");
+  return lines.empty() ? "" : std::string(lines.back());
+}
+
 core::Result<std::optional<GitFiles>> GitFiles::open(const std::string& folder) {
   const auto answer = git_output(folder, {"rev-parse", "--is-inside-work-tree", "--is-shallow-repository"});
   if (answer.starts_with("true\n")) return std::optional(GitFiles(folder, answer.ends_with("\ntrue\n")));

@@ -11,6 +11,9 @@
 
 namespace cli::project {
 
+// Runs git in the folder, and returns the last line of its output. Empty if git is not installed, or fails.
+std::string git_line(const std::string& folder, std::vector<std::string> words);
+
 class GitFiles {
  public:
   using Paths = std::set<std::string>;

@@ -81,7 +81,7 @@ class ProjectReader {
     auto root = add_stored().ok() ? loader_.load(out_.files, out_.directory, out_.variables, {}) : Node();
     if (auto* services = root.ok() ? root->find("services") : nullptr; services && options_.resolve_env_files)
       for (auto& service : services->children) (void)read_env_files(service);
-    StoredDemand out{out_.name, passes_dot_env_, passes_dot_env_};
+    StoredDemand out{out_.name, out_.directory, passes_dot_env_, passes_dot_env_};
     for (const auto& name : reading_.looked_up) {
       if (is_compose_setting(name)) continue;
       out.has_variables = true;

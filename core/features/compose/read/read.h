@@ -55,7 +55,7 @@ inline bool is_compose_setting(std::string_view name) { return name.starts_with(
 
 // What stored values could do for a project.
 struct StoredDemand {
-  std::string project;
+  std::string project, directory = {};
   bool has_variables = false;  // some service, active or not, may take a stored value
   bool lacks_values = false;   // and neither the shell nor `.env` is sure to have its own
 };

@@ -99,7 +99,7 @@ def first_values(results: Results, shop: Shop, pipeline: Pipeline) -> None:
 def without_the_right(results: Results, shop: Shop, pipeline: Pipeline) -> None:
     host.write('shop/compose.yaml', (host.WORK / 'shop/compose.yaml').read_text().replace(':?', ':-default'))
     host.write('shop/.env', 'KEY=local\n')
-    for words in (['up'], ['up', '--dry-run'], ['scale', 'web=2'], ['run', 'web', 'true'], ['build'], ['pull'], ['sync']):
+    for words in (['up'], ['up', '--dry-run'], ['run', 'web', 'true'], ['build'], ['pull'], ['sync']):
         code, said = pipeline.run(*words, without='/env')
         results.check(code == 1 and 'path "compose/shop/env" { capabilities = ["read"] }' in said, f'{words} without the right: {said}')
     results.equal('ps without the right', (pipeline.run('ps', without='/env')[0], shop.version()), (0, 1))
@@ -110,6 +110,13 @@ def changes(results: Results, shop: Shop, pipeline: Pipeline) -> None:
     shop.out('env', 'set', '-previews', 'PASSWORD=preview')
     shop.out('up')
     results.equal('a changed value beside a local one', shop.out('exec', '-T', 'web', 'sh', '-c', SHOW), 'changed db://changed\nlocal')
+    refused = shop.run('run', 'web', 'true')
+    results.check(refused.returncode == 1 and 'has another value for KEY' in refused.stderr, f'run beside a local value: {refused}')
+    local = (host.WORK / 'shop/.env').read_text()
+    host.write('shop/.env', 'KEY=laptop\n')
+    shop.out('scale', 'web=2')
+    results.equal('the value after scale', shop.out('exec', '-T', '--index', '2', 'web', 'sh', '-c', SHOW), 'changed db://changed\nlocal')
+    host.write('shop/.env', local)
     shop.out('env', 'unset', 'PASSWORD', 'KEY')
     shop.out('up')
     code, said = pipeline.run('up', without='/env')

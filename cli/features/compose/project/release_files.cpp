@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MPL-2.0
+#include "cli/features/compose/project/release_files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/features/compose/project/git_files.h"
+#include "core/features/compose/job_notes.h"
+#include "core/features/compose/read/scalars.h"
+
+namespace cli::project {
+namespace {
+
+// Other paths stay, such as that of a Compose file that the user has written for this command.
+void move_to_checkout(const std::string& clone, const std::string& checkout, const std::string& directory,
+                      std::string& path) {
+  if (path.empty() || path == "-") return;
+  path = core::compose::joined_path(directory, path);
+  std::error_code ignored;
+  const auto real = std::filesystem::weakly_canonical(path, ignored).string();
+  if (!(real + "/").starts_with(clone + "/")) return;
+  if (auto moved = checkout + real.substr(clone.size()); std::filesystem::exists(moved, ignored))
+    path = std::move(moved);
+}
+
+}  // namespace
+
+core::Status ReleaseFiles::open(const Call& call, const std::vector<std::string>& passed,
+                                core::compose::ReadOptions& options, const core::compose::Files& files) {
+  const auto demand = core::compose::stored_demand(options, files);
+  if (!demand.ok()) return core::ok_status();  // read_project() reports that error
+  TRY(const auto job, registered_job(call, demand->project));
+  const auto commit = job ? core::compose::deployed_commit(*job) : "";
+  is_from_git_ = !commit.empty();
+  if (!is_from_git_) return core::ok_status();
+  TRY(scratch_.make(call.context));
+  const auto directory = options.working_directory, checkout = scratch_.file("checkout");
+  const auto clone = git_line(demand->directory, {"rev-parse", "--show-toplevel"});
+  if (!clone.empty()) {
+    git_line(clone, {"clone", "-q", "--shared", "--no-checkout", ".", checkout});
+    git_line(checkout, {"--git-dir=.git", "--work-tree=.", "checkout", "-q", "--detach", commit, "--"});
+  }
+  const auto id = git_line(checkout, {"rev-parse", "HEAD"});
+  if (!id.starts_with(commit) || git_line(checkout, {"ls-files"}).empty())
+    return core::Error{
+        core::Errc::conflict,
+        fmt::format("Project {} is deployed from git, so this command takes the files of its commit {}. "
+                    "Run it in a clone of the repository, after 'git fetch'.",
+                    core::quoted(demand->project), commit)};
+  for (auto& file : options.env_files) file = core::compose::joined_path(directory, file);
+  for (auto& file : options.files) move_to_checkout(clone, checkout, directory, file);
+  move_to_checkout(clone, checkout, directory, options.project_directory);
+  options.working_directory = demand->directory;
+  move_to_checkout(clone, checkout, directory, options.working_directory);
+  if (!options.working_directory.starts_with(checkout)) options.working_directory = checkout;
+  std::erase_if(options.environment, [&](const auto& variable) {
+    const auto& name = variable.first;
+    return name != "COMPOSE_PROFILES" && name != "GIT_BRANCH" && std::ranges::count(passed, name) == 0;
+  });
+  options.environment["GIT_COMMIT"] = id;
+  options.name = demand->project;
+  options.stored_first = options.env_files.empty();
+  return core::ok_status();
+}
+
+core::Status check_stored_values_apply(const core::compose::ReadOptions& options,
+                                       const core::compose::Project& project) {
+  if (!options.env_files.empty()) return core::ok_status();
+  for (const auto& [name, stored] : options.stored)
+    if (const auto own = project.variables.find(name); own != project.variables.end() &&
+                                                       own->second.source != core::compose::Source::shell &&
+                                                       own->second.value != stored)
+      return core::Error{
+          core::Errc::conflict,
+          fmt::format(
+              "{0} has another value for {1} than the cluster stores for project {2}. To use the stored "
+              "values, move that file aside. To use the file, add --env-file {0}",
+              own->second.file, name, core::quoted(project.name))};
+  return core::ok_status();
+}
+
+}  // namespace cli::project
