@@ -2,7 +2,9 @@
 // Tells the leader the newest commit of each branch that matters.
 #include <sys/wait.h>
 
+#include "cli/common/job_file.h"
 #include "cli/common/progress.h"
+#include "cli/contexts.h"
 #include "cli/features/git/requests.h"
 #include "cli/features/git/stages/remote.h"
 #include "cli/features/git/stages/stages.h"
@@ -10,16 +12,17 @@
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/features/git/model/names.h"
+#include "core/features/git/poll_timing.h"
 
 namespace cli::git {
 namespace {
 
 using core::git::BranchReport;
 using core::git::Head;
+using core::git::PollTiming;
 using core::git::Source;
 
-constexpr core::Duration kGitPatience = std::chrono::minutes(1), kPollAfterPoke = std::chrono::seconds(1),
-                         kPollAfterError = std::chrono::seconds(5);
+constexpr core::Duration kGitPatience = std::chrono::minutes(1), kApiRetryDelay = std::chrono::seconds(1);
 
 // Branches that the leader knows keep their place if there are too many.
 void choose_heads(const Source& source, std::string_view listing, BranchReport& out) {
@@ -110,41 +113,35 @@ bool is_news(const BranchReport& report, const Source& source) {
           (report.heads != source.heads || report.crowded != source.crowded || !source.surveyed));
 }
 
-// Returns the record when `wait` has passed, or when the owner or the webhook asks for a poll.
-core::Result<Source> await_next_poll(const Call& call, const Source& last, core::Duration wait) {
-  const auto until = call.context.now() + wait;
-  std::uint64_t index = 0;
-  for (Api::Parameters blocking;;) {
-    TRY(auto report, exact_report(call.api, last.name, blocking, &index));
-    const auto left = std::min<core::Duration>(until - call.context.now(), wait);
-    if (left <= core::Duration::zero() || report.source.poked != last.poked ||
-        report.source.revision != last.revision)
-      return std::move(report.source);
-    blocking = {{"index", std::to_string(index)},
-                {"wait", core::format_duration(std::min<core::Duration>(left, kGitPatience))}};
-  }
+// The task is restarted every few seconds during an outage, and the file keeps it from polling each time.
+std::string timing_file() { return std::string(core::git::kCheckoutPath) + "/timing.json"; }
+
+PollTiming saved_timing() {
+  const auto text = read_file(timing_file());
+  auto timing = core::from_json<PollTiming>(text.ok() ? *text : "{}");
+  return timing.ok() ? *timing : PollTiming();
 }
 
 // Returns when the repository has long been unreadable, or with an error of the API.
-core::Status poll_until_outage(const Call& call, const std::string& name) {
-  TRY(auto source, await_next_poll(call, {.name = name}, {}));
-  // The leader drops the webhooks of the second after a poke, so one look must begin after that second,
-  // whatever has caused a look in between. There may have been a poke just before this start.
-  auto poke_seen = call.context.now();
-  for (auto poked = source.poked;;) {
-    if (std::exchange(poked, source.poked) != source.poked) poke_seen = call.context.now();
-    const auto since_poke = call.context.now() - poke_seen;
-    const bool was_poked = since_poke >= core::Duration::zero() && since_poke < kPollAfterPoke;
-    TRY(const auto report, look_at_repository(call, source));
-    const bool is_outage = !report.error.empty() && source.failing_since.at.set() &&
-                           call.context.now() - source.failing_since.at > core::limits::kGitOutageMax;
-    if (is_news(report, source))
-      TRY(call.api.put(repository_path(name) + "/branches", core::to_json(report)));
-    if (is_outage) return call.err("Cannot read the repository: " + report.error), core::ok_status();
-    TRY(source, await_next_poll(call, source,
-                                was_poked              ? kPollAfterPoke
-                                : report.error.empty() ? source.settings.poll
-                                                       : kPollAfterError));
+core::Status poll_until_outage(const Call& call, const std::string& name, PollTiming& timing) {
+  std::uint64_t index = 0;
+  for (Api::Parameters blocking;;) {
+    TRY(const auto stored, exact_report(call.api, name, std::exchange(blocking, {}), &index));
+    const auto& source = stored.source;
+    const auto now = call.context.now();
+    if (timing.is_due(source, now)) {
+      TRY(const auto report, look_at_repository(call, source));
+      if (is_news(report, source))
+        TRY(call.api.put(repository_path(name) + "/branches", core::to_json(report)));
+      timing.note_poll(source, now, call.context.now(), !report.error.empty());
+    } else if (timing.is_outage(source, now)) {
+      call.err("Cannot read the repository: " + source.error);
+      (void)write_whole(timing_file(), core::to_json(timing), 0600);
+      return core::ok_status();
+    } else {
+      blocking = {{"index", std::to_string(index)},
+                  {"wait", core::format_duration(std::min(timing.due.at - now, kGitPatience))}};
+    }
   }
 }
 
@@ -154,8 +151,9 @@ core::Status poll_until_outage(const Call& call, const std::string& name) {
 // fails it. A new agent has a new socket, which only a new sandbox gets.
 StageResult poll_stage(Call& call, const core::git::Order& order) {
   bool is_outage = false;
-  TRY(poll_progress(kPollAfterPoke, [&]() -> core::Result<bool> {
-    const auto ended = poll_until_outage(call, order.source);
+  auto timing = saved_timing();
+  TRY(poll_progress(kApiRetryDelay, [&]() -> core::Result<bool> {
+    const auto ended = poll_until_outage(call, order.source, timing);
     is_outage = ended.ok();
     return is_outage || ended.error().code == core::Errc::unavailable;
   }));
