@@ -44,11 +44,13 @@ bool can_keep_storage(core::WallTime now) {
 }
 
 // buildah takes itself for rootless, as after `buildah unshare`, and isolates RUN only by chroot. The sandbox
-// is the boundary.
+// is the boundary. To change the root with pivot_root, version 1.39 would mount it again without nosuid and
+// nodev, which the sandbox has locked.
 core::Status set_up_buildah() {
   ::setenv("TMPDIR", in_storage("tmp").c_str(), 1);  // it has the cache mounts of RUN
   for (const auto& [name, value] : {std::pair{"NOMAD_BUILDER", "buildah"},
                                     {"BUILDAH_ISOLATION", "chroot"},
+                                    {"BUILDAH_NOPIVOT", "1"},
                                     {"_CONTAINERS_USERNS_CONFIGURED", "done"},
                                     {"_CONTAINERS_ROOTLESS_UID", "1"},
                                     {"_CONTAINERS_ROOTLESS_GID", "1"},
