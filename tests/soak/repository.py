@@ -44,7 +44,8 @@ class Repository:
             return str(one['State']) if one and one['Commit']['ID'] == commit and not one['State'].startswith(forge.UNFINISHED) else ''
         if until(f'the run of {commit[:8]} ends', outcome, RUN_SECONDS_MAX) != 'deployed':
             self.premises.type(f'nomad git logs {self.tenant.name} -branch {branch}')
-            self.premises.insist(f'nomad git deploy {self.tenant.name} -branch {branch}')
+            confirm = f' -confirm {commit}' if branch == 'main' else ''  # the owner also deploys by hand
+            self.premises.insist(f'nomad git deploy {self.tenant.name} -branch {branch}{confirm}')
 
     def delete(self, branch: str) -> None:
         self.git(f'push -q {host.WORK}/forge/shop.git :{branch}')

@@ -187,6 +187,7 @@ export default {
         await agree(tab);
         const {Source: {Previews: previews}} = await site.ask('GET', kShop);
         assert.deepEqual(previews.filter((one) => one.Again).map((one) => one.Branch), [kOddBranch]);
+        await site.push({main: kMain, [kOddBranch]: kOdd, true: kMain});
 
         // Previews wait for production's run.
         await site.ask('DELETE', '/v1/job/shop.deploy?namespace=nomad-git');
@@ -205,6 +206,8 @@ export default {
         await tab.shows('The branch true has no preview.');
         await tab.turnTo('Log and runs');
         await tab.confirm('Deploy again');
+        await tab.shows('waits for the next poll');
+        await site.push({main: kMain});
         await tab.matches(/2\s+running\s+1a2b3c4d[^]*1\s+stopped\s+1a2b3c4d/);
         await site.push({main: kOdd});
         await tab.matches(/3\s+running\s+5e6f7a8b[^]*2\s+superseded/);

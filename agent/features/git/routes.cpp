@@ -112,8 +112,9 @@ core::Status deploy_source(const Call& call) {
     if (reports.empty()) return call.fail(no_such_source(call));
     if (const auto& ns = reports.front().source.settings.ns; !may(call.asker(), Right::submit_job, ns))
       return call.fail(permission_denied(call.asker(), describe(Right::submit_job, ns)));
-    const std::string branch(call.request().query.get("branch").value_or(""));
-    change_source(call, cs::ChangeRepository{call.id(), cs::GitVerb::deploy, branch});
+    const auto& query = call.request().query;
+    const std::string branch(query.get("branch").value_or("")), confirmed(query.get("confirm").value_or(""));
+    change_source(call, cs::ChangeRepository{call.id(), cs::GitVerb::deploy, branch, confirmed});
   });
 }
 
@@ -159,7 +160,8 @@ core::Status copy_for_preview(const Call& asked) {
 
 constexpr Route kGitRoutes[] = {
     {"/v1/git/repositories", kGet, Right::token, list_sources, "", For::server},
-    {"/v1/git/repository/:repository/deploy", kWrite, Right::token, deploy_source, "branch", For::server},
+    {"/v1/git/repository/:repository/deploy", kWrite, Right::token, deploy_source, "branch confirm",
+     For::server},
     {"/v1/git/repository/:repository/branches", kWrite, Right::token, report_branches, "", For::server},
     {"/v1/git/repository/:repository", kGet, Right::token, read_source, "", For::server},
     {"/v1/git/repository/:repository", kWrite, Right::management, follow_source, "", For::server},

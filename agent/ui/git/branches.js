@@ -6,7 +6,7 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {address} from '../api.js';
 import {Live} from '../live.js';
-import {badge, link, when} from '../parts.js';
+import {badge, check, link, when} from '../parts.js';
 import {command, dated, short} from '../words.js';
 
 // That of the jobs that poll and build.
@@ -48,12 +48,23 @@ export const logLink = ({Source: source}, branch) => branch.JobID &&
 export const branchCommand = (verb, {Source: source}, {Branch: name}, ...flags) => command(
     'nomad', 'git', verb, ...flags, name !== source.Settings.Branch && `-branch=${name}`, source.Name);
 
-export const deployAgain = (live, report, branch) => m(Action, {
-  label: 'Deploy again',
-  absent: report.Source.Ending || targetOf(report, branch)?.Ending ||
-      !report.Source.Heads?.some((one) => one.Branch === branch.Branch),
-  question:
-      `The newest commit of ${branch.Branch} is built and deployed, with the values that are stored now.`,
-  shell: branchCommand('deploy', report, branch),
-  run: () => live.change('PUT', reportAddress(report.Source.Name) + address`/deploy?branch=${branch.Branch}`),
-});
+// A run of production refuses some changes until its commit is confirmed (core/features/git/confirmation.h).
+export function deployAgain(live, report, branch) {
+  const commit = short(branch.Commit.ID);
+  const offers = branch.State === 'refused' && targetOf(report, branch) === report.Source.Production;
+  return m(Action, {
+    label: 'Deploy again',
+    absent: report.Source.Ending || targetOf(report, branch)?.Ending ||
+        !report.Source.Heads?.some((one) => one.Branch === branch.Branch),
+    question:
+        `The newest commit of ${branch.Branch} is built and deployed, with the values that are stored now.`,
+    more: (given) =>
+        offers && check(given, `confirm ${commit}`, `Confirm the changes that the log of ${commit} lists`),
+    shell: (given) =>
+        branchCommand('deploy', report, branch, given[`confirm ${commit}`] && `-confirm=${commit}`),
+    run: (given) => live.change(
+        'PUT',
+        reportAddress(report.Source.Name) + address`/deploy?branch=${branch.Branch}` +
+            (given[`confirm ${commit}`] ? address`&confirm=${commit}` : '')),
+  });
+}

@@ -221,6 +221,8 @@ class Proposal {
       if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
       if (how_.dry_run) TRY(foresee_registration(call_, answer));
       if (guard_ && !how_.dry_run) guard_->note_origin(next_.job);
+      if (how_.check_change && registered_ && plan.diff)
+        TRY(how_.check_change(*registered_, next_.job, *plan.diff));
     }
     if (how_.dry_run) {
       TRY(out.code, foresee_placement(call_, answer, next_.job, running_ ? &*running_ : nullptr, selected_));

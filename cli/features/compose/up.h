@@ -30,6 +30,10 @@ struct Rollout {
   std::function<core::Status()> provide_images = {};  // in place of the builds
   // In place of `data_from`: makes volumes for the job, once that is known to be acceptable.
   std::function<core::Status(const core::model::Job&)> provide_volumes = {};
+  // May refuse the change of a registered project, after its plan.
+  std::function<core::Status(const core::model::Job& registered, const core::model::Job& next,
+                             const core::model::JobDiff&)>
+      check_change = {};
 
   // Whether only a line for each service is printed.
   bool is_brief(const Call& call) const { return call.context.columns > 0 && !verbose && !dry_run; }

@@ -83,6 +83,10 @@ core::Result<int> follow_run(const Call& call, const std::string& branch, std::u
       print_source_warnings(call, report);
       return core::Error{core::Errc::unavailable, "The run waits for a node that builds."};
     }
+    if (target != nullptr && target->again && !report.source.surveyed && !report.source.error.empty()) {
+      print_source_warnings(call, report);
+      return core::Error{core::Errc::unavailable, "The run waits until the repository can be read."};
+    }
     if (target == nullptr || target->runs.empty() || target->runs.front().number <= before) return false;
     run = target->runs.front();
     if (std::ranges::any_of(report.branches, lacks_node)) return false;
@@ -101,7 +105,7 @@ core::Result<int> show_run_log(Call& call) {
   TRY(const auto report, exact_report(call.api, call.word(0)));
   const auto branch = chosen_branch(call, report.source);
   TRY(const auto target, target_of(call, report, branch));
-  if (call.has("f") && (target.runs.empty() || target.is_running())) {
+  if (call.has("f") && (target.runs.empty() || target.is_running() || core::git::retry_time(target))) {
     print_source_warnings(call, report);
     return follow_run(call, branch, target.runs.empty() ? 0 : target.runs.front().number - 1);
   }
@@ -118,14 +122,15 @@ core::Result<int> show_run_log(Call& call) {
     call.err("Warning: the run's job was collected, and its log with it.");
   const auto& run = target.runs.front();
   call.out("==> " + plain_word(describe(run.commit)) + ": " + std::string(core::to_word(run.outcome)));
-  return 0;
+  return call.has("f") && run.outcome != Outcome::deployed ? 1 : 0;
 }
 
 core::Result<int> deploy_again(Call& call) {
   TRY(const auto report, exact_report(call.api, call.word(0)));
   const auto branch = chosen_branch(call, report.source);
-  TRY(call.put("Error asking for a run", repository_path(call.word(0)) + "/deploy", "",
-               {{"branch", branch}}));
+  Api::Parameters parameters{{"branch", branch}};
+  if (call.has("confirm")) parameters.emplace_back("confirm", call.text("confirm"));
+  TRY(call.put("Error asking for a run", repository_path(call.word(0)) + "/deploy", "", parameters));
   if (call.has("detach"))
     return call.say("The newest commit of " + plain_word(branch) + " will be deployed."), 0;
   const auto* target = report.source.target(branch);
@@ -136,20 +141,23 @@ core::Result<int> deploy_again(Call& call) {
 }  // namespace
 
 Commands run_commands() {
-  return {{{.name = "git logs",
-            .synopsis = "Prints the log of a branch's newest build and deployment",
-            .words = {"name"},
-            .flags = {kBranchOption, flag("f", "Follow a run to its end, and exit with 1 if it fails.")},
-            .flags_may_follow = true},
-           show_run_log},
-          {{.name = "git deploy",
-            .synopsis = "Deploys the newest commit of a branch again",
-            .words = {"name"},
-            .flags = {kBranchOption, flag("detach", "Do not wait for the run.")},
-            .about = "Also if it has failed or was reverted, and if its preview has expired. Exits with 1 if "
-                     "the run fails.",
-            .flags_may_follow = true},
-           deploy_again}};
+  return {
+      {{.name = "git logs",
+        .synopsis = "Prints the log of a branch's newest build and deployment",
+        .words = {"name"},
+        .flags = {kBranchOption, flag("f", "Follow a run to its end, and exit with 1 if it fails.")},
+        .flags_may_follow = true},
+       show_run_log},
+      {{.name = "git deploy",
+        .synopsis = "Deploys the newest commit of a branch again",
+        .words = {"name"},
+        .flags = {kBranchOption,
+                  option("confirm", "commit", "Let this commit make the changes for which it was refused."),
+                  flag("detach", "Do not wait for the run.")},
+        .about = "Also if it has failed or was reverted, and if its preview has expired. Exits with 1 if "
+                 "the run fails.",
+        .flags_may_follow = true},
+       deploy_again}};
 }
 
 }  // namespace cli::git

@@ -80,7 +80,8 @@ Order order_for(const Source& source, const Target& target) {
           .volumes = source.settings.volumes,
           .began = run.index,
           .build_time = source.settings.build_time,
-          .preview = target.is_preview() ? std::optional(rules_of(source, target)) : std::nullopt};
+          .preview = target.is_preview() ? std::optional(rules_of(source, target)) : std::nullopt,
+          .confirmed = !target.confirmed.empty()};
 }
 
 void begin_if_due(const Source& source, Target& target, Index index, WallTime now) {
@@ -101,6 +102,7 @@ void begin_if_due(const Source& source, Target& target, Index index, WallTime no
   runs.insert(runs.begin(), std::move(next));
   if (runs.size() > limits::kGitRunsKept) runs.pop_back();
   target.again = false;
+  if (!head->commit.id.starts_with(target.confirmed)) target.confirmed.clear();
   target.order = encode_order(order_for(source, target));
 }
 
@@ -131,7 +133,7 @@ void advance_runs(Source& source, const model::StateView& view, WallTime now) {
   };
   settle(source.production);
   for (auto* preview : previews) settle(*preview);
-  if (source.ending) return;
+  if (source.ending || !source.surveyed) return;
   begin_if_due(source, source.production, view.index(), now);
   // The preview whose last run is the longest ago comes first, so that one busy branch holds up no other.
   std::ranges::stable_sort(previews, {}, [](const Target* one) {

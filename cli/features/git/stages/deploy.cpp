@@ -13,6 +13,7 @@
 #include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/trash.h"
 #include "core/features/compose/decisions/shared_routes.h"
+#include "core/features/git/confirmation.h"
 #include "core/features/git/model/names.h"
 #include "core/features/git/previews/project.h"
 
@@ -111,9 +112,10 @@ bool may_pass(const core::Error& error) {
 
 core::Result<int> roll_out_commit(Call& call, const Order& order) {
   TRY(const auto options, checkout_options(call, order));
-  // The owner has named the project, so no other checkout has a claim to it.
+  // check_confirmed() takes the place of the guard against other checkouts.
   compose::Rollout how{.take_over = true, .provide_images = [&] { return push_built_images(call); }};
   how.checks_checkout = !order.preview;
+  how.check_change = std::bind_front(core::git::check_confirmed, std::cref(order));
   how.adapt = [&](core::model::Job& job) {
     if (!job.ui) job.ui.emplace();
     job.ui->description = describe(order.commit);

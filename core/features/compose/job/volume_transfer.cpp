@@ -49,6 +49,29 @@ std::string volume_at(const model::Job& job, const std::string& service, const s
   return "";
 }
 
+bool is_mounted(const model::Job& job, const std::string& volume) {
+  return std::ranges::any_of(job.groups, [&](const auto& group) { return group.volumes.contains(volume); });
+}
+
+// What `next` has in place of this mount of the service: a volume, or an empty name for none. Unset if the
+// volume stays in use, or if it leaves together with its service.
+std::optional<std::string> successor_of(const model::Job& registered, const std::string& service,
+                                        const model::VolumeMount& mount, const model::Job& next) {
+  if (auto own = volume_at(next, service, mount.destination); !own.empty())
+    return own == mount.volume ? std::nullopt : std::optional(std::move(own));
+  if (is_mounted(next, mount.volume)) return std::nullopt;
+  bool service_stays = false;
+  for (const auto& group : next.groups)
+    for (const auto& task : group.tasks) {
+      service_stays |= task.name == service;
+      // The service may have been renamed too.
+      if (auto other = volume_at(next, task.name, mount.destination);
+          !other.empty() && !is_mounted(registered, other))
+        return other;
+    }
+  return service_stays ? std::optional(std::string()) : std::nullopt;
+}
+
 }  // namespace
 
 Status check_volume_transfers(const model::Job& running, const model::Job& next) {
@@ -85,6 +108,18 @@ std::vector<std::string> left_folder_warnings(const model::Job& registered, cons
             "and 'nomad volume import'",
             task.name, mount.destination, mount.volume, other));
       }
+  return out;
+}
+
+std::vector<std::string> abandoned_volumes(const model::Job& registered, const model::Job& next) {
+  std::vector<std::string> out;
+  for (const auto& group : registered.groups)
+    for (const auto& task : group.tasks)
+      for (const auto& mount : task.volume_mounts)
+        if (const auto other =
+                mount.read_only ? std::nullopt : successor_of(registered, task.name, mount, next))
+          out.push_back(fmt::format("{}:{} changes from the volume {} to {}", task.name, mount.destination,
+                                    mount.volume, other->empty() ? "no volume" : *other));
   return out;
 }
 

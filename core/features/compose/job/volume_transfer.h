@@ -19,4 +19,7 @@ Status check_kept_orphan(const model::Job& running, const model::TaskGroup& orph
 // of the folder. Under Docker Compose the data would have gone with the folder.
 std::vector<std::string> left_folder_warnings(const model::Job& registered, const model::Job& next);
 
+// A line for each volume that a service writes to, and would no longer find at its path.
+std::vector<std::string> abandoned_volumes(const model::Job& registered, const model::Job& next);
+
 }  // namespace core::compose

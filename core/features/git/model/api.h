@@ -25,7 +25,7 @@ struct FollowRequest {
 
 // What the job that polls has seen.
 struct BranchReport {
-  std::uint64_t revision = 0;    // of the settings that it has used
+  std::uint64_t revision = 0;    // of the record, when the poll began
   std::vector<Head> heads = {};  // `pushed` is the time of the commit
   bool crowded = false;
   std::string known_hosts = {};  // after the first connection

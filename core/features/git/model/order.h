@@ -45,6 +45,7 @@ struct Order {
   Index began = {};  // as in the Run
   Duration build_time{};
   std::optional<PreviewRules> preview = {};
+  bool confirmed = false;  // see confirmation.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Source", &Order::source);
@@ -64,6 +65,7 @@ struct Order {
     visit("Began", &Order::began);
     visit("BuildTime", &Order::build_time);
     visit("Preview", &Order::preview);
+    visit("Confirmed", &Order::confirmed);
   }
 };
 

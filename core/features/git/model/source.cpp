@@ -29,8 +29,7 @@ model::Record record_of(const Source& source) {
 }
 
 std::string describe(const Commit& commit) {
-  constexpr std::size_t kShown = 8;
-  return commit.id.substr(0, kShown) + (commit.subject.empty() ? "" : " " + commit.subject);
+  return commit.id.substr(0, kShortCommitDigits) + (commit.subject.empty() ? "" : " " + commit.subject);
 }
 
 }  // namespace core::git

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/feature_level.h"
 #include "core/base/fields.h"
 #include "core/base/id.h"
 #include "core/base/time.h"
@@ -133,6 +134,7 @@ struct Target {
   std::string order = {};      // of the newest run, encoded (order.h)
   NodeId builder = {};         // the node with the newest cache
   bool again = false;          // the owner has asked for another run
+  std::string confirmed = {};  // the beginning of the commit that the owner has confirmed (confirmation.h)
   bool ending = false;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -146,6 +148,7 @@ struct Target {
     visit("Builder", &Target::builder);
     visit("Again", &Target::again);
     visit("Ending", &Target::ending);
+    visit("Confirmed", &Target::confirmed, kLevel7, kOmittedIfUnused);
   }
   bool is_preview() const { return !label.empty(); }
   bool is_running() const { return !runs.empty() && runs.front().outcome == Outcome::running; }
@@ -156,7 +159,7 @@ struct Source {
   static constexpr model::RecordPlace kPlace{.prefix = "git/source/"};
   std::string name = {};  // also of production's project
   Settings settings = {};
-  std::uint64_t revision = 0;  // of the settings
+  std::uint64_t revision = 0;  // rises when the owner changes the settings or asks for a run
   std::string cache = {};      // of the job that polls
   std::string public_key = {}, known_hosts = {};
   bool has_token = false;
@@ -164,7 +167,7 @@ struct Source {
   std::string preview_login = {};   // a line of htpasswd
   Timestamp poked = {};             // by the webhook or the owner
   std::vector<Head> heads = {};     // of production's branch, and of those that may get a preview
-  bool surveyed = false;            // `heads` has all branches of the present settings
+  bool surveyed = false;            // `heads` is from a poll of this revision; no run begins before that
   bool crowded = false;             // further branches were left out
   std::string error = {};           // of the last poll
   Timestamp failing_since = {};
@@ -200,6 +203,7 @@ struct Source {
 };
 
 model::Record record_of(const Source& source);
+inline constexpr std::size_t kShortCommitDigits = 8;
 // "1a2b3c4d Fix the cart"
 std::string describe(const Commit& commit);
 

@@ -4,9 +4,12 @@
 #include <algorithm>
 
 #include "core/base/limits/git.h"
+#include "core/features/compose/stored_env.h"
 #include "core/features/git/model/event.h"
 #include "core/features/git/model/names.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
+#include "core/model/volume/dynamic_host_volume.h"
 
 namespace core::server {
 namespace {
@@ -31,13 +34,42 @@ Status check_project_is_free(const model::StateView& view, const std::string& na
                                    "authors then reach all that is in there. Otherwise choose another name"};
 }
 
+// The owner may have stored the project's values before following its repository.
+bool has_only_stored_values(const model::StateView& view, const std::string& name) {
+  bool has_values = false, has_more = false;
+  view.each_variable([&](const model::VariablePtr& variable) {
+    const auto& [ns, path] = variable->key;
+    if (ns != name || model::is_internal(variable->key)) return;
+    (path == compose::env_variable(name) || path == compose::preview_env_variable(name) ? has_values
+                                                                                        : has_more) = true;
+  });
+  view.each_job([&](const model::JobPtr& job) { has_more |= job->ns == name; });
+  view.each<model::DynamicHostVolume>(
+      [&](const model::DynamicHostVolume& volume) { has_more |= volume.ns == name; });
+  return has_values && !has_more;
+}
+
+// Whoever has named the repository must not thereby choose a namespace that others use.
+Status check_namespace_is_free(const model::StateView& view, const std::string& name) {
+  const bool exists = name == "default" || view.record({model::RecordKind::name_space, name});
+  if (!exists || has_only_stored_values(view, name)) return ok_status();
+  return Error{Errc::conflict,
+               "the namespace " + name +
+                   " exists. Choose another name for the project. Or name that namespace, if the "
+                   "repository's authors may reach all that is in there"};
+}
+
 Result<git::Source> new_source(const FollowRepository& command, Setting& s) {
   std::size_t count = 0;
   s.view.each<git::Source>([&](const git::Source&) { ++count; });
   if (count >= limits::kGitSourcesMax)
     return invalid("the cluster follows at most " + std::to_string(limits::kGitSourcesMax) + " repositories");
   auto ns = command.request.settings.ns;
-  if (ns.empty()) TRY(check_project_is_free(s.view, ns = command.name));
+  if (ns.empty()) {
+    ns = command.name;
+    TRY(check_project_is_free(s.view, ns));
+    TRY(check_namespace_is_free(s.view, ns));
+  }
   if (ns.starts_with("nomad-") || ns.find("--") != std::string::npos)
     return invalid("a namespace that begins with nomad- or has two hyphens in a row is kept for the cluster");
   model::Namespace named;
@@ -60,6 +92,15 @@ Status check_preview_domain(const model::StateView& view, const git::Source& sou
   return out;
 }
 
+// The owner may just have pushed. The commit before that must not be deployed first, since it may be one that
+// was reverted. The report of a poll that is under way has the old revision, and is dropped.
+void await_new_poll(git::Source& source) {
+  ++source.revision;
+  source.surveyed = false;
+  source.error.clear();
+  source.failing_since = {};
+}
+
 void take_settings(FollowRepository& command, git::Source& source) {
   auto& request = command.request;
   request.settings.ns = source.production.ns;
@@ -74,8 +115,6 @@ void take_settings(FollowRepository& command, git::Source& source) {
     std::erase_if(source.heads,
                   [&](const git::Head& head) { return now.url != before.url || head.branch == now.branch; });
   }
-  source.surveyed &= now.url == before.url && now.previews.domain == before.previews.domain &&
-                     now.previews.branches == before.previews.branches;
   if (!request.known_hosts.empty()) source.known_hosts = request.known_hosts;
   source.has_token |= !command.sealed_token.key_id.empty();
   const bool gets_password = !now.previews.domain.empty() && !now.previews.is_public &&
@@ -93,22 +132,37 @@ void take_settings(FollowRepository& command, git::Source& source) {
     preview.ending |= closes;
     preview.again |= now.previews != before.previews || now.files != before.files;
   }
-  ++source.revision;
-  source.error.clear();
-  source.failing_since = {};
+  await_new_poll(source);
 }
 
-Status ask_for_run(git::Source& source, const std::string& asked, WallTime now) {
-  const auto branch = asked.empty() ? source.settings.branch : asked;
+Status check_confirmation(const git::Source& source, const std::string& branch, const std::string& commit,
+                          const model::StateView& view) {
+  if (model::cluster_level(view) < kLevel7)
+    return Error{Errc::rejected, "a confirmation needs release " + release_of(kLevel7) + " on all servers"};
+  const auto& runs = source.production.runs;
+  if (branch != source.settings.branch) return invalid("a preview needs no confirmation");
+  if (commit.size() < git::kShortCommitDigits || runs.empty() || !runs.front().commit.id.starts_with(commit))
+    return invalid("only the commit of the newest run can be confirmed, by at least " +
+                   std::to_string(git::kShortCommitDigits) + " digits; see `nomad git logs " + source.name +
+                   "`");
+  return ok_status();
+}
+
+Status ask_for_run(git::Source& source, const ChangeRepository& command, const Setting& s) {
+  const auto branch = command.branch.empty() ? source.settings.branch : command.branch;
   const auto head = std::ranges::find(source.heads, branch, &git::Head::branch);
-  if (head == source.heads.end())
-    return Error{Errc::not_found,
-                 branch == source.settings.branch || git::may_get_preview(source.settings, branch)
-                     ? "the cluster has not seen the branch " + quoted(branch) + "; `nomad git status " +
-                           source.name + "` says why"
-                     : "the branch " + quoted(branch) + " gets no preview"};
-  head->pushed = {now};
-  if (auto* target = source.target(branch)) target->again = true;
+  if (head == source.heads.end() && branch != source.settings.branch)
+    return Error{Errc::not_found, git::may_get_preview(source.settings, branch)
+                                      ? "the cluster has not seen the branch " + quoted(branch) +
+                                            "; `nomad git status " + source.name + "` says why"
+                                      : "the branch " + quoted(branch) + " gets no preview"};
+  if (!command.confirmed.empty()) TRY(check_confirmation(source, branch, command.confirmed, s.view));
+  if (head != source.heads.end()) head->pushed = {s.now};
+  if (auto* target = source.target(branch)) {
+    target->again = true;
+    target->confirmed = command.confirmed;
+  }
+  await_new_poll(source);
   return ok_status();
 }
 
@@ -183,7 +237,7 @@ Result<Prepared> prepare(ChangeRepository&& command, Setting& s) {
   // After a poke the job polls twice, so it also sees what the webhooks of the next second announce.
   const auto since = s.now - source.poked.at;
   if (command.verb == GitVerb::poll && since >= Duration::zero() && since < 1s) return Prepared(Answer{});
-  if (command.verb == GitVerb::deploy) TRY(ask_for_run(source, command.branch, s.now));
+  if (command.verb == GitVerb::deploy) TRY(ask_for_run(source, command, s));
   source.ending = command.verb == GitVerb::unfollow;
   source.poked = {s.now};
   return Prepared(Write{storing_source(source, s.view), Answer{}});

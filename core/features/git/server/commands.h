@@ -40,12 +40,14 @@ struct ChangeRepository {
   static constexpr FeatureLevel kSince = kLevel6;
   std::string name = {};
   GitVerb verb = GitVerb::poll;
-  std::string branch = {};  // to deploy; empty: production's
+  std::string branch = {};     // to deploy; empty: production's
+  std::string confirmed = {};  // as in git::Target
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &ChangeRepository::name);
     visit("Verb", &ChangeRepository::verb);
     visit("Branch", &ChangeRepository::branch);
+    visit("Confirmed", &ChangeRepository::confirmed);
   }
 };
 

@@ -19,6 +19,7 @@ std::string state_of_target(const git::Source& source, const git::Target& target
   if (target.ending || source.ending) return "being removed";
   if (source.head(target.branch) == nullptr)
     return source.surveyed ? "no such branch" : "waits for the first poll";
+  if (target.again && !source.surveyed && !target.is_running()) return "waits for the next poll";
   if (target.runs.empty()) return "waits for its turn";
   if (git::retry_time(target)) return "interrupted, and tried again soon";
   const auto outcome = target.runs.front().outcome;

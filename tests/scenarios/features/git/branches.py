@@ -69,6 +69,8 @@ def check_sandbox(results: Results, site: Site) -> None:
     seen = set(admin.ok(f'ls {process}/root {process}/root/etc').split())
     results.check({'src', 'passwd'} <= seen and not {'nomad.d', 'shadow', 'home', 'root'} & seen, f'the build sees {seen}')
     results.equal('its environment', sorted(re.findall(r'(\w+)=', admin.ok(f'cat {process}/environ'))), ['HOME', 'PATH'])
+    builder = admin.ok("pgrep -o -f '^[^ ]*buildah '").strip()
+    results.check('BUILDAH_NOPIVOT=1' in admin.ok(f'cat /proc/{builder}/environ'), "Debian 13's buildah would fail at each RUN")
     results.equal('its sockets and logins', admin.ok(f'cd {process}/root; find run tmp plan src -type s -o -name key -o -name credentials'), '')
     results.check(' /src ro,' in admin.ok(f'cat {process}/mountinfo'), 'the build can write to the checkout')
     results.check(' /usr ro,nosuid,nodev' in admin.ok(f'cat {process}/mountinfo'), "the node's programs are writable, or give privileges")
@@ -128,13 +130,42 @@ def paths_outside(results: Results, site: Site) -> None:
     site.git('push -q origin :outside')
 
 
+def missing_files(results: Results, site: Site) -> None:
+    (site.clone / 'theme').mkdir()
+    site.git(f'update-index --add --cacheinfo 160000,{"1" * 40},theme')
+    pointer = {'.gitattributes': '*.png filter=lfs', 'whole.png': 'PNG', 'logo.png': 'version https://git-lfs.github.com/spec/v1\n'}
+    for files, missing, path in (({}, 'the submodule "theme"', 'theme'), (pointer, 'the Git LFS file "logo.png"', 'logo.png')):
+        outcome = site.outcome(site.commit('Lack files', files))
+        results.check(outcome == 'refused' and missing in site.log(), f'without {missing}, the run is {outcome}: {site.log()}')
+        results.equal('`git logs -f` of a run that has failed already', site.admin.run('nomad git logs -f shop')[0], 1)
+        site.git(f'rm -qf {path}')
+    site.deploy('Have all files', {})
+
+
+def in_a_clone(results: Results, site: Site) -> None:
+    """The developer's own values reach production only by `up`, and a push does not take them away unasked."""
+    admin, compose = site.admin, 'cd laptop; nomad compose -namespace shop -p shop'
+    admin.ok(f'git clone -q -b main {host.WORK}/forge/shop.git laptop; printf "SECRET=sandbox\\nDEBUG=1\\n" >laptop/.env')
+    admin.ok(f'{compose} scale web=2')
+    for verb in ('exec -T --index 2', 'run --rm'):
+        results.equal(f'the values of `{verb}`', admin.ok(f"{compose} {verb} web sh -c 'echo $SECRET$DEBUG' </dev/null 2>/dev/null"), SECRET + '\n')
+    results.equal('the state after `scale`', site.branch('main')['State'], 'deployed')
+    admin.ok(f'{compose} up --take-over --no-build')
+    code, said = admin.run('nomad git deploy shop')
+    results.check(code == 1 and 'web changes in: DEBUG, SECRET' in said and 'sandbox' not in said, f'a run over values from a folder: {said}')
+    admin.ok('cd laptop; nomad compose env -namespace shop -p shop import .env; nomad git deploy shop')
+
+
 def owners_mistakes(results: Results, site: Site) -> None:
     admin = site.admin
     for compose, advice in ((COMPOSE.replace('data:/data', 'data:/data, ./certs:/certs:ro'), 'the repository has no files at certs'),
-                            (COMPOSE.replace('{data: }', '{data: {name: media}}'), 'with -volume media')):
+                            (COMPOSE.replace('{data: }', '{data: {name: media}}'), 'with -volume media'),
+                            (COMPOSE.replace('data:', 'rows:'), 'web:/data changes from the volume shop_data to shop_rows')):
         outcome = site.outcome(site.commit('A mistake', {'compose.yaml': compose}))
         results.check(outcome == 'refused' and advice in site.log(), f'instead of "{advice}", the run is {outcome}: {site.log()}')
-    site.deploy('Take that back', {'compose.yaml': COMPOSE})
+    admin.ok(re.findall(r'run: (nomad git deploy shop -confirm \w+)', site.log())[0])
+    results.equal('the confirmed volume', admin.ok('nomad compose -namespace shop -p shop exec -T web ls /data'), '')
+    missing_files(results, site)
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -name webshop -namespace shop -token-file token -branch master -volume "shop_*"')
     host.until('the missing branch is named', lambda: 'it has no branch master' in admin.ok('nomad git status webshop'))
     said = admin.run(f'nomad git follow {forge.HTTPS_URL} -name webshop -branch main; nomad git logs -f webshop')[1]
@@ -177,6 +208,7 @@ def branches(results: Results) -> None:
     results.equal('the folder by the other file', admin.ok('nomad compose -namespace shop -p shop exec -T web pwd'), '/www\n')
     admin.ok(f"nomad git follow {forge.HTTPS_URL} -file ''")
     owners_mistakes(results, site)
+    in_a_clone(results, site)
     limits(results, site)
     admin.ok('nomad node allow -revoke builds')
     host.until('the node no longer polls', lambda: admin.run("pgrep -f '^nomad git stage'")[0] != 0)
