@@ -7,6 +7,16 @@ import {command, inNamespace} from './words.js';
 
 export const isProject = (job) => Boolean(job.Meta?.compose_project) && !job.Meta.compose_run;
 
+// The commit of this version, which is not the branch's newest after a failure or a rollback.
+export function commitOf(job) {
+  const [, id, subject] = /^([0-9a-f]{8})(?: (.*))?$/s.exec(job.UI?.Description || '') || [];
+  return id && {ID: id, Subject: subject};
+}
+
+// Then each deployment takes the encrypted values from the stored ones (core/features/compose/job_notes.h).
+export const usesStoredValues = (job) => Boolean(
+    commitOf(job) || job.UI?.Links?.some((one) => one.Label === 'compose_stored_env' && one.Url === 'yes'));
+
 // Such a group only stands for a periodic job, which `compose up` alone changes
 // (core/features/compose/job/schedule.h).
 export const isScheduled = (group) => Boolean(group.Meta?.compose_schedule);

@@ -213,6 +213,22 @@ export default {
         await tab.matches(/3\s+running\s+5e6f7a8b[^]*2\s+superseded/);
       }),
 
+  'git: a secret of a project is replaced by its stored value, which outlasts pushes': Secured.test(
+      async (site, tab) => {
+        const file = job('shop', `meta { compose_project = "shop" }\n${group('g', {count: 0})}`);
+        const Job = await site.ask('PUT', '/v1/jobs/parse', {JobHCL: file, Canonicalize: true});
+        Job.TaskGroups[0].Tasks[0].Attachments = [{Name: 'key', Env: 'KEY'}];
+        const stored = {Links: [{Label: 'compose_stored_env', Url: 'yes'}]};
+        for (const [UI, offer] of [
+                 [null, /KEY.*encrypted\s+Change/],
+                 [{Description: '1a2b3c4d'}, /encrypted\s+change its stored/],
+                 [stored, /encrypted\s+change its stored/]]) {
+          await site.ask('PUT', '/v1/jobs', {Job: {...Job, UI}, Attachments: {key: [{Data: btoa('old')}]}});
+          await site.open('jobs/shop?tab=environment');
+          await tab.matches(offer);
+        }
+      }),
+
   'git: a project names its commits, and says nothing of git where the servers refuse': Secured.test(
       async (site, tab) => {
         await site.follow();

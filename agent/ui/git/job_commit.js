@@ -3,14 +3,9 @@
 import m from 'mithril';
 
 import {link} from '../parts.js';
+import {commitOf} from '../project.js';
 
 import {branchBadge, commitLine, deployAgain, liveRepositories, logLink, repositoryPath} from './branches.js';
-
-// The commit of this version, which is not the branch's newest after a failure or a rollback.
-function commitOf(job) {
-  const [, id, subject] = /^([0-9a-f]{8})(?: (.*))?$/s.exec(job.UI?.Description || '') || [];
-  return id && {ID: id, Subject: subject};
-}
 
 function draw(live, job, report, branch) {
   const own = commitOf(job), {Name: name} = report.Source;

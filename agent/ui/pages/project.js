@@ -6,7 +6,7 @@ import {Action} from '../action.js';
 import {ports} from '../addresses.js';
 import {allocBadge, allocState} from '../health.js';
 import {allocLink, badge, check, field, section} from '../parts.js';
-import {composeCommand, endOf, isRenewing, isScheduled} from '../project.js';
+import {composeCommand, endOf, isRenewing, isScheduled, usesStoredValues} from '../project.js';
 import {Table} from '../table.js';
 import {toBase64} from '../words.js';
 
@@ -131,9 +131,13 @@ export function environment(view, data) {
            view.showsValues ? m('code', one.value) :
                               m('span.none', 'hidden'));
   const changeable = all.filter((one) => !isScheduled(one.group));
-  const button = (one) =>
-      (isScheduled(one.group) ? m('span.none', 'only with compose up') :
-                                !data.job.Stop && changeValue(view, data, one, changeable));
+  const button = (one) => {
+    // A secret that is replaced only in the job would come back at the next deployment.
+    if (one.attachment && usesStoredValues(data.job))
+      return m('span.none', 'change its stored value, and deploy');
+    if (isScheduled(one.group)) return m('span.none', 'only with compose up');
+    return !data.job.Stop && changeValue(view, data, one, changeable);
+  };
   const toggle = {type: 'button', onclick: () => (view.showsValues = !view.showsValues)};
   return section(
       'Environment', m(Table, {
