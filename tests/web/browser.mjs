@@ -199,6 +199,14 @@ class Tab {
       await this.send('Input.dispatchKeyEvent', {type: 'keyUp', key: key === '\r' ? 'Enter' : key});
     }
   }
+  // Only the page's own handler inserts the text: a browser does not act on an event that a script has made.
+  paste(selector, text) {
+    return this.act(`document.querySelector(${JSON.stringify(selector)})`, `one => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/plain", ${JSON.stringify(text)});
+      one.dispatchEvent(new ClipboardEvent("paste", {clipboardData, bubbles: true, cancelable: true}));
+    }`);
+  }
   // Replaces the text of a field. Behind an open dialog a field takes no focus, and is waited for.
   type(selector, text) {
     const focused = `[document.querySelector(${JSON.stringify(selector)})]

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 
 import {Agent} from './agent.mjs';
 import {group, job, kBold} from './jobs.mjs';
+import {agree, fill, tick} from './owner/site.mjs';
 
 export default {
   // On an agent of its own, because a drain stops what other tests look at.
@@ -79,6 +80,45 @@ export default {
     await tab.shows('No variable yet.');
   },
 
+  async 'a hidden value keeps its line breaks, and nothing new replaces what exists'({tab, url, agent}) {
+    const stored = async () => (await agent.ask('GET', '/v1/var/app/tls')).Items;
+    const Items = {unix: 'one\ntwo\n', windows: 'one\r\ntwo\r\n'};
+    await agent.ask('PUT', '/v1/var/app/tls', {Items});
+    await tab.open(`${url}/ui/variables/new`);
+    await tab.type('input[placeholder="nomad/jobs/web"]', 'app/tls');
+    await tab.type('input[placeholder=name]', 'unix');
+    await tab.press('Save');
+    await tab.shows('The variable app/tls exists already.');
+
+    await tab.open(`${url}/ui/variables/var/app/tls@default`);
+    for (const name of Object.keys(Items)) {
+      const field = `document.querySelector('[aria-label="Value of ${name}"]')`;
+      await tab.until(`getComputedStyle(${field}).webkitTextSecurity === "disc"`);
+      await tab.act(field, 'one => { one.focus(); one.setSelectionRange(0, 0); }');
+      await tab.keys('0');
+    }
+    await tab.press('Save');
+    await tab.shows('Saved.');
+    await tab.press('Add an item');
+    await tab.type('.item:last-of-type [placeholder=name]:invalid', 'unix');
+    await tab.press('Save');
+    await tab.shows('Two items have the name unix.');
+    assert.deepEqual(await stored(), {unix: `0${Items.unix}`, windows: `0${Items.windows}`});
+    await agent.ask('DELETE', '/v1/var/app/tls');
+
+    const login = '/v1/registry/login?registry=docker.io';
+    await agent.ask('PUT', login, {Username: 'anna', Password: 'sesame'});
+    await tab.open(`${url}/ui/images`);
+    await tab.press('Add a login');
+    await fill(tab, 'Registry', 'https://Index.docker.io/v1/');
+    for (const label of ['User', 'Password']) await fill(tab, label, 'other');
+    await tab.press('Add a login');
+    await tab.shows('The namespace default has a login for docker.io already.');
+    await tick(tab, 'Replace a login');
+    await agree(tab);
+    await agent.ask('DELETE', login);
+  },
+
   async 'anything is found by name or id'({tab, url, agent}) {
     const [node] = await agent.ask('GET', '/v1/nodes');
     await tab.open(`${url}/ui/servers`);
@@ -142,6 +182,10 @@ export default {
       const JobACL = {Namespace: 'default', JobID: 'late', Group: '', Task: ''};
       await agent.ask(
           'PUT', '/v1/acl/policy/own', {Name: 'own', Rules: 'node { policy = "read" }', JobACL}, secret);
+      await tab.open(`${agent.url}/ui/access-control/policies`);
+      await tab.type('form label input', 'own');
+      await tab.press('Save');
+      await tab.shows('The policy own exists already.');
       await tab.open(`${agent.url}/ui/access-control/policies/own`);
       await tab.shows('-namespace=default -job=late');
       await tab.press('Save');

@@ -33,6 +33,11 @@ export default {
     await tab.type('dialog textarea', 'first\nsecond');
     await agree(tab);
     assert.deepEqual(await items('preview-env'), {KEY: 'first\nsecond'});
+    await pressIn(tab, 'values for previews', 'KEY', 'Change');
+    await tab.paste('dialog[open] [type=password]', 'third\nfourth\n');
+    await tab.until('!!document.querySelector("dialog textarea.masked")');
+    await agree(tab);
+    assert.deepEqual(await items('preview-env'), {KEY: 'third\nfourth\n'});
 
     // What somebody else has stored since the page was loaded stays.
     await agent.ask('PUT', `${kPath}/env`, {Items: {PASSWORD: kBold, OTHER: 'theirs'}});

@@ -3,9 +3,9 @@
 import m from 'mithril';
 
 import {Action} from '../action.js';
-import {address} from '../api.js';
+import {address, change} from '../api.js';
 import {Live} from '../live.js';
-import {badge, field, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
+import {badge, check, field, inShell, jobLink, nodeLink, once, section, title, when} from '../parts.js';
 import {Table} from '../table.js';
 import {prose} from '../text.js';
 import {bytes, command, inNamespace} from '../words.js';
@@ -65,10 +65,22 @@ const kept = (rows) => m(Table, {
 const loginPath = (registry, namespace) =>
     address`/v1/registry/login?registry=${registry}&namespace=${namespace}`;
 
+// As the servers name a registry (core/features/images/model/names.cpp).
+const registryName = (text) => text.toLowerCase()
+                                   .replace(/^\w+:\/\//, '')
+                                   .split('/')[0]
+                                   .replace(/^(index|registry-1)\.(?=docker\.io$)/, '');
+
+// The request would replace a stored password, which nobody can read back.
+async function checkIsNew(registry, namespace) {
+  const stored = await change('GET', address`/v1/registry/logins?namespace=${namespace}`);
+  if (stored.some((one) => one.Registry === registryName(registry)))
+    throw new Error(`The namespace ${namespace} has a login for ${registryName(registry)} already.`);
+}
+
 const addLogin = (live) => m(Action, {
   label: 'Add a login',
-  question:
-      'It is stored encrypted, in the place of an earlier one for this registry. It is not tried before the next pull.',
+  question: 'It is stored encrypted. It is not tried before the next pull.',
   given: {registry: 'docker.io', namespace: 'default'},
   more: (given) =>
       [field(given, 'registry', 'Registry', {required: true}),
@@ -77,11 +89,14 @@ const addLogin = (live) => m(Action, {
            given, 'password', 'Password or token',
            {required: true, type: 'password', autocomplete: 'new-password'}),
        field(given, 'namespace', 'Namespace', {required: true}),
+       check(given, 'replace', 'Replace a login for this registry'),
 ],
   shell: ({registry, user, namespace}) =>
       command('nomad', 'registry', 'login', inNamespace(namespace), `-username=${user || 'USER'}`, registry),
-  run: ({registry, user, password, namespace}) =>
-      live.change('PUT', loginPath(registry, namespace), {Username: user, Password: password}),
+  async run({registry, user, password, namespace, replace}) {
+    if (!replace) await checkIsNew(registry, namespace);
+    await live.change('PUT', loginPath(registry, namespace), {Username: user, Password: password});
+  },
 });
 
 const removeLogin = (live, {Registry: registry, Namespace: namespace}) => m(Action, {

@@ -28,11 +28,23 @@ async function read(state, name) {
   m.redraw();
 }
 
+// The request would replace the rules of a policy with this name, and so the rights of its tokens.
+async function checkIsNew(name) {
+  try {
+    await request('GET', address`/v1/acl/policy/${name}`);
+  } catch (error) {
+    if (error.status === 404 && !error.needsToken) return;
+    throw error;
+  }
+  throw new Error(`The policy ${name} exists already. Choose another name, or change it on its page.`);
+}
+
 async function save(state, event) {
   event.preventDefault();
   Object.assign(state, {error: null, saved: false});
   const {Name, Description, Rules, JobACL} = state.policy;
   try {
+    if (state.isNew) await checkIsNew(Name);
     await change('PUT', address`/v1/acl/policy/${Name}`, {Name, Description, Rules, JobACL});
     state.saved = true;
     if (state.isNew) m.route.set('/access-control');

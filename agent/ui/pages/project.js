@@ -7,6 +7,7 @@ import {ports} from '../addresses.js';
 import {allocBadge, allocState} from '../health.js';
 import {allocLink, badge, check, field, section} from '../parts.js';
 import {composeCommand, endOf, isRenewing, isScheduled, usesStoredValues} from '../project.js';
+import {secretFields} from '../secret.js';
 import {Table} from '../table.js';
 import {toBase64} from '../words.js';
 
@@ -106,11 +107,8 @@ function changeValue(view, {job, allocs = []}, variable, all) {
         again(group)}. Their files outside of volumes are lost. ${kUndone}`,
     given: {value: attachment ? '' : variable.value},
     more: (given) =>
-        [field(
-             given, 'value', `New value of ${name}`,
-             attachment ? {type: 'password', autocomplete: 'new-password'} : {rows: 2},
-             attachment ? 'input' : 'textarea'),
-         attachment && !given.value && check(given, 'empty', 'Make it empty', {required: true}),
+        [attachment ? secretFields(given, `New value of ${name}`) :
+                      field(given, 'value', `New value of ${name}`, {rows: 2}, 'textarea'),
          others.map(
              (one) => check(given, `also ${one.task.Name}`, `Also for ${one.task.Name}${again(one.group)}`)),
   ],

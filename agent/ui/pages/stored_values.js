@@ -5,8 +5,9 @@ import m from 'mithril';
 
 import {Action} from '../action.js';
 import {address, change} from '../api.js';
-import {check, field, problem, section} from '../parts.js';
+import {field, problem, section} from '../parts.js';
 import {composeCommand} from '../project.js';
+import {secretFields} from '../secret.js';
 import {Table} from '../table.js';
 
 const kKinds = [
@@ -81,13 +82,7 @@ function checkNewName(name, items) {
 const shellOf = ({job, kind}, verb, name) =>
     composeCommand(job.Namespace, '-p', job.ID, 'env', verb, kind.flag, name);
 
-// A password field would drop the line breaks of a key.
-const valueFields = (given) =>
-    [given.lines ? field(given, 'value', 'Value', {rows: 4, spellcheck: false}, 'textarea') :
-                   field(given, 'value', 'Value', {type: 'password', autocomplete: 'new-password'}),
-     check(given, 'lines', 'Show it, and allow several lines'),
-     !given.value && check(given, 'empty', 'Make it empty', {required: true}),
-];
+const valueFields = (given) => secretFields(given, 'Value');
 
 const addButton = (state, attrs) => m(Action, {
   label: `Add a ${attrs.kind.noun}`,

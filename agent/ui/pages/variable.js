@@ -6,6 +6,7 @@ import m from 'mithril';
 import {Action} from '../action.js';
 import {change, Refusal, request} from '../api.js';
 import {badge, field, inShell, inSpace, problem, section, title, TokenForm, when} from '../parts.js';
+import {secretInput} from '../secret.js';
 import {command, inNamespace} from '../words.js';
 
 import {variablePath} from './variables.js';
@@ -35,6 +36,8 @@ async function save(state, event) {
       Object.fromEntries(state.items.filter((item) => item.name).map(({name, value}) => [name, value]));
   const {path, namespace} = state.place;
   try {
+    const twice = state.items.find(({name}, i) => state.items.findIndex((one) => one.name === name) < i);
+    if (twice) throw new Error(`Two items have the name ${twice.name}.`);
     state.variable = await change(
         'PUT', addressOf(state.place, state.variable?.ModifyIndex || 0),
         {Path: path, Namespace: namespace, Items});
@@ -42,10 +45,11 @@ async function save(state, event) {
     state.saved = true;
     if (state.isNew) m.route.set(variablePath(path, namespace));
   } catch (error) {
-    state.error = error.status === 409 ?
+    const conflict = state.isNew ?
+        new Error(`The variable ${path} exists already. Choose another path, or change it on its page.`) :
         new Refusal(
-            409, 'It was changed by somebody else in the meantime. Read it again, then make your change.') :
-        error;
+            409, 'It was changed by somebody else in the meantime. Read it again, then make your change.');
+    state.error = error.status === 409 ? conflict : error;
   }
   state.busy = false;
   m.redraw();
@@ -60,16 +64,7 @@ const row = (state, item, i) => m('.item', {key: i}, [
     value: item.name,
     oninput: ({target}) => (item.name = target.value),
   }),
-  m(item.shown ? 'textarea' : 'input', {
-    'aria-label': `Value of ${item.name || 'the new item'}`,
-    placeholder: 'value',
-    spellcheck: false,
-    autocomplete: 'off',
-    rows: 3,
-    type: item.shown ? undefined : 'password',
-    value: item.value,
-    oninput: ({target}) => (item.value = target.value),
-  }),
+  secretInput(item, {'aria-label': `Value of ${item.name || 'the new item'}`, placeholder: 'value'}),
   m('button', {type: 'button', onclick: () => (item.shown = !item.shown)}, item.shown ? 'Hide' : 'Show'),
   m('button', {type: 'button', onclick: () => state.items.splice(i, 1)}, 'Remove'),
 ]);
