@@ -87,6 +87,9 @@ Result<Prepared> add_own(ChangeCertificate& command, Setting& s) {
   if (!issued) return invalid("the certificate has not been examined");
   if (issued->until.at <= s.now)
     return invalid("the certificate has expired at " + format_rfc3339(issued->until.at));
+  if (s.now < issued->from.at)
+    return invalid("the certificate is not valid before " + format_rfc3339(issued->from.at) +
+                   "; add it then");
   const auto book = ingress::Book::of(s.view);
   if (!book.own.contains(command.name) &&
       book.own.size() + book.ordered.size() >= limits::kIngressCertificatesMax)
@@ -102,6 +105,12 @@ Result<Prepared> add_own(ChangeCertificate& command, Setting& s) {
   TRY(add_variable(ingress::certificate_variable(command.name, true), std::move(command.files.sealed),
                    event));
   return Prepared(Write{std::move(event), Answer{}});
+}
+
+// A CA may date a certificate from the second of its order, and the leader's clock may lag a little.
+bool would_replace_too_early(const ingress::Certificate& stored, const ingress::Issued& next, WallTime now) {
+  constexpr Duration kClockSkew = 1min;
+  return stored.issued && now < stored.issued->until.at && now + kClockSkew < next.from.at;
 }
 
 // The record of an ordered certificate stays, since it has the times that the rate limits depend on.
@@ -227,7 +236,11 @@ Result<Prepared> prepare(ReportOrder&& command, Setting& s) {
   const auto settings = ingress::settings_of(s.view);
   const auto& issued = command.files.issued;
   model::IngressChanged event;
-  if (issued && issued->covers(command.host) && s.now < issued->until.at) {
+  if (issued && would_replace_too_early(*stored, *issued, s.now)) {
+    const ingress::Failure early{"the new certificate is not valid before " +
+                                 format_rfc3339(issued->from.at)};
+    add_certificate(s.view, ingress::with_failure(*stored, early, s.now), event);
+  } else if (issued && issued->covers(command.host) && s.now < issued->until.at) {
     add_certificate(s.view, ingress::with_success(*stored, *issued, settings, s.now), event);
     TRY(add_variable(ingress::certificate_variable(command.host, false), std::move(command.files.sealed),
                      event));

@@ -279,6 +279,35 @@ TEST_CASE("no certificate is ordered for a host that an own one covers", "[ingre
   CHECK(ingress::problems_of(scene.state, kIngressNow + 50h).size() == 1);
 }
 
+TEST_CASE("a certificate that is not valid yet replaces no working one", "[ingress]") {
+  IngressScene scene;
+  const auto valid_from = [](WallTime from) {
+    return ingress::Issued{{"shop.example.com"}, "CA", {from}, {from + 90 * 24h}};
+  };
+  SECTION("an own one") {
+    const auto add = [&](WallTime from) {
+      return scene.submit(server::ChangeCertificate{
+          .name = "shop.example.com", .files = {.issued = valid_from(from), .sealed = {"key", "AAAA"}}});
+    };
+    REQUIRE(add(kIngressNow).ok());
+    const auto early = add(kIngressNow + 24h);
+    REQUIRE_FALSE(early.ok());
+    CHECK_THAT(early.error().detail, Contains("not valid before 2027-01-16T08:00:00"));
+    CHECK(ingress::Book::of(scene.state).own.at("shop.example.com").issued == valid_from(kIngressNow));
+  }
+  SECTION("an ordered one, unless the clocks differ only a little") {
+    scene.ask_for_shop();
+    scene.end_order(valid_from(kIngressNow));
+    scene.wall = kIngressNow + 60 * 24h;
+    scene.settle();
+    const bool early = GENERATE(false, true);
+    const auto next = valid_from(scene.wall + (early ? Duration(24h) : Duration(5s)));
+    scene.end_order(next);
+    CHECK(scene.certificate().issued == (early ? valid_from(kIngressNow) : next));
+    CHECK(scene.certificate().failure.contains("not valid before") == early);
+  }
+}
+
 TEST_CASE("only the jobs of the ingress read its routes and keys", "[ingress]") {
   IngressScene scene;
   const std::string own(kIngressNamespace);
