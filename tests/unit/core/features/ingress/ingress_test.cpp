@@ -308,6 +308,24 @@ TEST_CASE("a certificate that is not valid yet replaces no working one", "[ingre
   }
 }
 
+TEST_CASE("enabling the ingress again moves the proxies to the pinned Traefik", "[ingress]") {
+  IngressScene scene;
+  auto earlier = scene.settings;
+  earlier.traefik.image = "traefik:v3.7.13";
+  scene.add(ingress::proxy_job(earlier));
+  const auto image = [&] {
+    scene.settle();
+    const auto job = scene.state.job(ingress::job_key(ingress::kProxyJob));
+    return job->groups[0].tasks[0].config.at("image").text;
+  };
+  CHECK(image() == to_json(earlier.traefik.image));
+  REQUIRE(
+      scene.submit(server::ConfigureIngress{.settings = scene.settings, .sealed_account = {"key", "AAAA"}})
+          .ok());
+  CHECK(image() == to_json(std::string(ingress::kTraefikImage)));
+  CHECK(ingress::kTraefikImage != earlier.traefik.image);
+}
+
 TEST_CASE("only the jobs of the ingress read its routes and keys", "[ingress]") {
   IngressScene scene;
   const std::string own(kIngressNamespace);
