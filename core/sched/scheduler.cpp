@@ -94,7 +94,7 @@ class Pass {
     auto missing = hold_waiting(work, *job_, allocs_, fleet_.view());
     if (missing.empty()) {
       deploying_->begin(work, eval_.id, rng_);
-      const auto replaced = work.replace.size();
+      const auto replaced = deploying_->replaced_after_canaries(work);
       if (options_.follow_depends_on) missing = hold_dependent(work, *job_, allocs_);
       if (missing.empty()) return;
       deploying_->expect_canaries(*work.group, replaced);

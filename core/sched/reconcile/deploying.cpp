@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/uuid_order.h"
+#include "core/model/alloc/kept_container.h"
 #include "core/model/job/usual_update.h"
 #include "core/sched/reconcile/changes.h"
 #include "core/sched/update_hold.h"
@@ -18,6 +19,23 @@ namespace {
 std::int64_t canary_nodes(const model::UpdateStrategy& update, std::size_t nodes) {
   const auto percent = std::min<std::int64_t>(update.canary, 100);
   return std::min((percent * static_cast<std::int64_t>(nodes) + 99) / 100, update.max_parallel);
+}
+
+// Whether `job` starts the group again, and the allocation's successor takes over its containers.
+bool restarts_containers(const model::Allocation& alloc, const model::Job& job,
+                         const model::TaskGroup& group) {
+  const auto mark = group.meta.find(model::kStartedMeta);
+  const auto* old = mark != group.meta.end() && alloc.job ? alloc.job->group(group.name) : nullptr;
+  if (old == nullptr || old->tasks.size() != group.tasks.size() || std::ranges::count(old->meta, *mark) > 0)
+    return false;
+  auto successor = alloc;
+  successor.job = model::JobPtr(model::JobPtr(), &job);  // does not own the job
+  return std::ranges::equal(old->tasks, group.tasks,
+                            [&](const model::Task& before, const model::Task& after) {
+                              const auto had = model::kept_container_of(alloc, before),
+                                         gets = model::kept_container_of(successor, after);
+                              return had && gets && had->definition == gets->definition;
+                            });
 }
 
 }  // namespace
@@ -94,6 +112,17 @@ void Deploying::begin(const GroupWork& work, const EvalId& eval, Rng& rng) {
   group.desired_total = static_cast<std::int64_t>(total);
 }
 
+// A canary cannot take over a container that still runs. So a group whose ended or unhealthy instances start
+// again has none, unless its containers change. The job keeps its `canary` for later versions and reverts.
+std::size_t Deploying::replaced_after_canaries(const GroupWork& work) const {
+  bool repairs = !work.place.empty();
+  for (const auto& place : work.replace) {
+    if (!restarts_containers(*place.previous, *job_, *work.group)) return work.replace.size();
+    repairs = repairs || place.previous->client_terminal() || place.previous->is_unhealthy();
+  }
+  return repairs ? 0 : work.replace.size();
+}
+
 void Deploying::expect_canaries(const model::TaskGroup& group, std::size_t replaced) {
   const auto update = model::update_of(*job_, group);
   if (auto* made = made_group(group.name); made != nullptr && update && replaced > 0 && !job_->stable)
@@ -104,7 +133,7 @@ void Deploying::limit(GroupWork& work, const std::vector<model::AllocPtr>& alloc
   const auto update = model::update_of(*job_, *work.group);
   const bool everywhere = job_->everywhere(*work.group);
   if (!update || work.held || (everywhere && proven_)) return;
-  expect_canaries(*work.group, work.replace.size());
+  expect_canaries(*work.group, replaced_after_canaries(work));
   if (everywhere) return limit_everywhere(work, *update);
   const auto* group = group_of(work.group->name);
   const bool awaits = group != nullptr && group->awaits_promotion();

@@ -28,6 +28,8 @@ class Deploying {
   // ended otherwise.
   const model::Deployment* current() const { return current_.get(); }
   void begin(const GroupWork& work, const EvalId& eval, Rng& rng);  // a new id is near that of `eval`
+  // How many allocations of work.replace canaries must precede, if the group asks for canaries.
+  std::size_t replaced_after_canaries(const GroupWork& work) const;
   // For a new deployment, in which so many of the group's allocations are to be replaced.
   void expect_canaries(const model::TaskGroup& group, std::size_t replaced);
   // Sets work.replace_max, and removes from work.place what has to wait. `allocs` are all of the job.

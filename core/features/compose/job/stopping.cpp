@@ -121,10 +121,6 @@ void start_groups(const Progress& now, const std::set<std::string>& services, mo
 void restart_group(const Progress& now, model::TaskGroup& group) {
   note_nodes(now, group);
   mark_started(group);
-  // Restart without canaries: a canary cannot reuse the container of an instance that is still running.
-  if (!group.update || now.all_ended(group)) return;
-  group.update->canary = 0;
-  group.update->auto_promote = false;
 }
 
 std::vector<std::string> displaced_instances(const Progress& now, const std::set<std::string>& services) {

@@ -121,6 +121,60 @@ TEST_CASE("a service with a published port stays with its node", "[sched]") {
   }
 }
 
+TEST_CASE("a service that is started again has canaries, unless it needs the containers that it has",
+          "[sched]") {
+  test::SmallCluster world;
+  world.add(machine_of_size(1, 8000));
+  // Returns the canaries of the next version. `starts`: how often the service was started again.
+  const auto canaries_of = [&](const std::string& release, int starts) {
+    const auto job = world.add(shop_project().group("web", 2).task("t").with([&](Job& next) {
+      next.update.max_parallel = 1;
+      next.update.canary = 2;
+      next.groups[0].tasks[0].env["RELEASE"] = release;
+      if (starts > 0) next.groups[0].meta[kStartedMeta] = std::to_string(starts);
+    }));
+    const auto canaries = std::ranges::count(world.run(*job).plan.placements, true, &Placement::canary);
+    world.settle();
+    return canaries;
+  };
+  const auto job = [&] { return world.state().job({"default", {"shop"}}); };
+  const auto succeed = [&] {
+    world.heal();
+    world.set_deployment(*job(), DeploymentStatus::successful);
+  };
+  canaries_of("good", 0);
+  succeed();
+  const auto good = world.live(*job());
+
+  SECTION("after a failed release") {
+    REQUIRE(canaries_of("bad", 0) == 2);
+    world.set_deployment(*job(), DeploymentStatus::failed);
+    world.run(*job());
+    world.settle();
+    CHECK(canaries_of(GENERATE("worse", "bad", "good"), 1) == 2);
+    for (const auto& alloc : good) CHECK_FALSE(world.state().alloc(alloc->id)->server_terminal());
+  }
+  SECTION("after an instance has failed, and in a later revert to that version") {
+    world.set_client(good[0]->id, ClientStatus::failed);
+    REQUIRE(canaries_of("good", 1) == 0);
+    world.heal();
+    world.run(*job());
+    world.settle();
+    succeed();
+    REQUIRE(canaries_of("next", 1) == 2);
+    world.heal();
+    world.promote(*world.deployment(*job()));
+    world.run(*job());
+    world.settle();
+    succeed();
+    CHECK(canaries_of("good", 1) == 2);
+  }
+  SECTION("with a new release while an instance has failed") {
+    world.set_client(good[0]->id, ClientStatus::failed);
+    CHECK(canaries_of("next", 1) == 2);
+  }
+}
+
 TEST_CASE("other instances do not wait for a reboot", "[sched]") {
   test::SmallCluster world;
   world.add_nodes(2);

@@ -183,6 +183,19 @@ TEST_CASE("up restarts a service that has failed in an earlier version", "[compo
   CHECK(next.groups[1].meta.empty());
 }
 
+TEST_CASE("the version after a failed release keeps its canaries", "[compose]") {
+  WaitingUp up;
+  auto& update = up.job.groups[0].update.emplace();
+  update.canary = 1;
+  update.auto_promote = true;
+  up.deployment->status = model::DeploymentStatus::failed;
+  up.add("web", 0);
+  auto next = up.job;
+  start_groups(up, {"web"}, next);
+  CHECK(next.groups[0].meta.contains(model::kStartedMeta));
+  CHECK(to_json(next.groups[0].update) == to_json(up.job.groups[0].update));
+}
+
 TEST_CASE("services that wait for the same thing share a line", "[compose]") {
   const WallTime began{1'000'000'000};
   const std::vector<compose::Wait> waits{{.subject = "db", .service = "a"},
