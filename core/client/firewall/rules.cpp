@@ -74,6 +74,18 @@ RuleTexts never_open_rules(const Settings& settings) {
   return out;
 }
 
+// For the groups that must not reach the containers and virtual machines of their node. The name of an uplink
+// may look like that of an engine's bridge, so public addresses stay open there.
+RuleTexts refuse_guests_rules(const std::vector<Endpoint>& endpoints) {
+  RuleTexts out{fmt::format("oifgroup {} goto refuse", kInterfaceGroup)};
+  for (const auto& endpoint : endpoints)
+    if (!endpoint.needs_table() && !endpoint.address.ipv4.empty())
+      out.push_back(fmt::format("ip daddr {} goto refuse", endpoint.address.ipv4));
+  out.emplace_back("ip daddr != { 10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16 } return");
+  for (const auto name : kGuestBridges) out.push_back(fmt::format(R"(oifname "{}" goto refuse)", name));
+  return out;
+}
+
 RuleTexts masquerade_rules(const Settings& settings) {
   RuleTexts out{fmt::format(R"(ip saddr 127.0.0.0/8 oifname "{}" masquerade)", settings.bridge)};
   for (const auto family : kFamilies) {
@@ -207,6 +219,7 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
     out.rules += rules.size();
   };
   if (cluster) chain("never_open", "", never_open_rules(settings));
+  if (cluster) chain("refuse_guests", "", refuse_guests_rules(endpoints));
   auto published = published_rules(settings, endpoints);
   if (cluster && cluster->site.port != 0)
     published.insert(published.begin(), fmt::format("udp dport {} return", cluster->site.port));

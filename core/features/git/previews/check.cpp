@@ -7,7 +7,7 @@
 #include "core/base/text/integer.h"
 #include "core/features/git/model/names.h"
 #include "core/features/ingress/release_policy.h"
-#include "core/features/network/model/metadata_service.h"
+#include "core/features/network/model/isolation.h"
 #include "core/model/job/containers.h"
 
 namespace core::git {
@@ -128,9 +128,9 @@ Status check_preview_group(const model::TaskGroup& group, const std::string& pro
 
 Status check_preview_job(const model::Job& job, const std::string& project, const PreviewRules& rules) {
   if (job.starts_others() || job.everywhere()) return denied_to_preview("schedules or system jobs");
-  if (!model::gives_up_metadata_service(job) ||
-      std::ranges::count(job.constraints, model::heeds_metadata_key()) == 0)
+  if (!model::is_isolated(job) || std::ranges::count(job.constraints, model::heeds_metadata_key()) == 0)
     return denied_to_preview("a way to a cloud's metadata service");
+  if (job.meta.contains(model::kExemptPortMeta)) return denied_to_preview("a way to a port of the nodes");
   for (const auto& group : job.groups)
     if (const auto checked = check_preview_group(group, project, rules); !checked.ok())
       return within("group " + quoted(group.name), checked.error());

@@ -10,7 +10,7 @@
 #include "core/base/text/ascii.h"
 #include "core/features/git/model/names.h"
 #include "core/features/ingress/requested_routes.h"
-#include "core/features/network/model/metadata_service.h"
+#include "core/features/network/model/isolation.h"
 
 namespace core::git {
 namespace {
@@ -217,7 +217,7 @@ void make_preview(compose::Project& project, const std::string& source, const Pr
 
 void make_preview(model::Job& job) {
   job.priority = kPreviewPriority;
-  model::close_metadata_service(job);
+  model::isolate(job, kLevel7);
 }
 
 }  // namespace core::git

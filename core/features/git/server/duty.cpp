@@ -11,6 +11,7 @@
 #include "core/features/git/server/commands.h"
 #include "core/features/git/server/removal.h"
 #include "core/features/ingress/server/order_steps.h"
+#include "core/features/network/model/isolation.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 
@@ -68,7 +69,10 @@ GitEvents keep_git_jobs(const git::Source& source, Setting& s, const Logger& log
   GitEvents out;
   for (auto& job : wanted_git_jobs(source)) {
     const auto key = model::key(job);
-    if (const auto stored = s.view.job(key); stored && git::order_in(*stored) == git::order_in(job)) continue;
+    if (const auto stored = s.view.job(key);
+        stored && git::order_in(*stored) == git::order_in(job) &&
+        (job.type == model::JobType::batch || model::exempt_port(*stored) == model::exempt_port(job)))
+      continue;
     auto prepared = prepare_own_job(std::move(job), s);
     if (!prepared.ok())
       LOG(log, warn, "cannot register a job of a repository", {"job_id", key.id},

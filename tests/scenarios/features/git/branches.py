@@ -50,7 +50,7 @@ BRANCH = 'try/${NOMAD_TOKEN}$(id);`id`<b>'
 def curious_dockerfile(production: str, machine: str) -> str:
     return DOCKERFILE + f"""ARG SECRET NOMAD_TOKEN
 RUN echo "users:" $(cat /proc/self/uid_map); echo "args: [$SECRET$NOMAD_TOKEN]"; echo "daemons: $(cat /proc/[0-9]*/cmdline | grep -ac 'agen[t]')"; \\
-    for target in "{production} 8000" "{machine} 4646" "{REGISTRY.replace(':', ' ')}"; do nc -w 2 $target </dev/null 2>/dev/null && echo "reached: $target"; done; true
+    for target in "{production} 8000" "{machine} 4646" "{machine} 80" "{REGISTRY.replace(':', ' ')}"; do nc -w 2 $target </dev/null 2>/dev/null && echo "reached: $target"; done; true
 """
 
 
@@ -97,8 +97,8 @@ def greedy_branch(results: Results, site: Site, password: str) -> None:
                   ['unset', 'unset', BRANCH, '/data:', 'CapEff:', '00000000a80405fb', '0'])
     results.equal("the preview's jobs", [(one['ID'], one['Priority']) for one in admin.get(f'/v1/jobs?namespace={name}')], [(name, 10)])
     results.check(admin.run(f'curl -s -m 2 {admin.ip}:8080')[0] != 0, 'the preview has published a port')
-    closed = admin.ok('nft list set inet nomad no_metadata_service')
-    results.check(address_of(site, name) in closed and production not in re.findall(r'[\d.]+', closed), f'the groups without a metadata service are {closed}')
+    closed = admin.ok('nft list set inet nomad isolated_groups')
+    results.check(address_of(site, name) in closed and production not in re.findall(r'[\d.]+', closed), f'the isolated groups are {closed}')
     check_servers_refuse(results, site, name)
     site.deploy('Change a file that RUN mounts', {'index.html': 'changed'}, BRANCH)
     host.until('the preview has the changed file', lambda: site.visit(f'{name[6:]}.{PREVIEWS}', password) == (200, 'changed'))

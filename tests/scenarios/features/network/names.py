@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Groups in the cluster network: names, draining, and who may connect."""
 import json
+import os
 import re
 import subprocess
 from typing import Any
@@ -261,7 +262,8 @@ def private(results: Results) -> None:
     a, b, _ = two_machines()
     a.ok('nomad namespace apply other')
     segment = 'segment "back" {\ninternal = true\naliases = ["my_cache"]\n}'
-    run(a, 'shop', group('web', 'a', 'port "open" {\nstatic = 80\nto = 8080\n}\nport "local" {\nstatic = 81\nto = 8080\nhost_ip = "127.0.0.1"\n}'),
+    run(a, 'shop', group('web', 'a', 'port "open" {\nstatic = 80\nto = 8080\n}\nport "local" {\nstatic = 81\nto = 8080\nhost_ip = "127.0.0.1"\n}\n'
+                         'port "any" {\nstatic = 82\nto = 8080\nhost_ip = "0.0.0.0"\n}'),
         group('db', 'b', 'allow {\ngroup = "web"\nports = [8080]\n}', 'db'), group('api', 'b', 'allow { namespace = "other" }', 'api'),
         group('cache', 'a', segment), group('worker', 'b', 'segment "back" {}'), group('old', 'b', mode='bridge'))
     run(a, 'crm', group('app', 'a'), namespace='other')
@@ -314,6 +316,23 @@ def private(results: Results) -> None:
 
     run(a, 'crm', group('app', 'a', 'allow { namespace = "default" }'), namespace='other')
     host.until('a new allow block admits without a restart', lambda: web.get(f'{app.ip}:8080') == app.id, 10)
+    isolated(results, a, web, api)
+
+
+def isolated(results: Results, a: Machine, web: Instance, api: Instance) -> None:
+    """A job like a preview. On `a`, `web` publishes the ports 80 and 82, and a program has port 7200. `api` runs on the other node."""
+    run(a, 'draft', 'meta {\nnomad_no_metadata_service = "true"\nnomad_exempt_port = "7200"\n}\n', group('near', 'a'), group('far', 'b'), namespace='other')
+    near, far = Instance(a, 'draft', 'near'), Instance(a, 'draft', 'far')
+    a.ok(f'ip link add docker9 type veth peer name guest netns {os.getpid()}; ip address add 172.30.0.1/24 dev docker9; ip link set docker9 up')
+    host.shell('ip address add 172.30.0.2/24 dev guest; ip link set guest up')
+    in_range = web.run('ip', 'route', 'show', 'default').split()[2] + ':82'
+    closed = [(web, near, a.ip), (web, near, in_range), (api, far, a.ip), (api, far, in_range), (web, near, '172.30.0.2:7100')]
+    results.equal("published ports and an engine's container, from other groups", [usual.get(place, PATIENT) for usual, _, place in closed], [*[web.id] * 4, 'site'])
+    results.equal('the same from isolated groups', [one.get(place) for _, one, place in closed], [''] * 5)
+    results.equal('what an isolated group reaches', [far.get(place, PATIENT) for place in ('near:8080', f'{near.ip}:8080', '10.8.0.254:7100', f'{a.ip}:7200')],
+                  [near.id, near.id, 'site', 'site'])
+    results.check(near.address_of('api.default.internal', PATIENT) != '', 'an isolated group has no DNS')
+    host.until('why names the isolation', lambda: 'closed to previews and builds' in ' '.join(a.run('nomad why -namespace other draft')[1].split()), 10)
 
 
 def spare_server(results: Results) -> None:

@@ -93,12 +93,12 @@ struct MeshRole::Running {
           [this](core::Result<cm::Input> reply) { driver.tell(std::move(reply).value()); });
     const auto& tunnels = driver.machine();
     if (auto before = std::exchange(link, tunnels.link()); before != link) {
-      before.silent = link.silent;
-      if (before == link)
+      before.node_addresses = link.node_addresses;
+      if (std::exchange(before.silent, link.silent) != link.silent && before == link)
         LOG(log, info, "the peers that do not answer have changed", {"count", link.silent.size()});
-      else if (link.state == Link::State::failed)
+      else if (before != link && link.state == Link::State::failed)
         LOG(log, error, "this node is not in the cluster network", {"why", link.why});
-      else if (link.ready())
+      else if (before != link && link.ready())
         LOG(log, info, "this node is in the cluster network", {"subnet", link.subnet.text()},
             {"mtu", link.mtu});
       for (const auto& follower : followers) follower(link);

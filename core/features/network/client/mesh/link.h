@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,8 @@ struct Link {
   std::uint16_t port = 0;                     // UDP; must be open in the host's firewalls unless 0
   int mtu = 0;                                // for the devices of tasks
   std::vector<model::Ipv4Range> silent = {};  // the subnets of peers that do not answer now
+  // The addresses of all peers and of their NATs outside the range, sorted. Unset while no peer is known.
+  std::optional<std::vector<model::Ipv4>> node_addresses = {};
 
   bool ready() const { return state == State::ready; }
   model::Ipv4 address() const { return model::node_address(subnet); }

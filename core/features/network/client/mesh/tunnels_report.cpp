@@ -11,6 +11,23 @@
 #include "core/features/network/model/reach.h"
 
 namespace core::client::mesh {
+namespace {
+
+std::optional<std::vector<model::Ipv4>> addresses_of_peers(const PeerList& list) {
+  if (list.peers().empty()) return std::nullopt;
+  std::set<model::Ipv4> out;
+  const auto add = [&](const std::string& text) {
+    if (const auto ip = model::ipv4_from_text(text.substr(0, text.rfind(':')))) out.insert(*ip);
+  };
+  for (const auto* peers : {&list.peers(), &list.lingering()})
+    for (const auto& [node, peer] : *peers) {
+      std::ranges::for_each(peer.endpoints, add);
+      add(peer.seen);
+    }
+  return std::vector(out.begin(), out.end());
+}
+
+}  // namespace
 
 bool Report::put_into(model::Node& node) const {
   auto all = node.attributes.to_map();
@@ -72,7 +89,8 @@ void Tunnels::publish() {
            .subnet = subnet.value_or(model::Ipv4Range{}),
            .device = self_.device,
            .mtu = tunnel_mtu(host_.value_or(Host{}), self_.advertised),
-           .silent = silent_};
+           .silent = silent_,
+           .node_addresses = addresses_of_peers(list_)};
   if (!host_) {
     // Without its key in the registration, the node would be cut off.
     if (subnet)

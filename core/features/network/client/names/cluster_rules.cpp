@@ -5,7 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/digests/digest.h"
-#include "core/features/network/model/metadata_service.h"
+#include "core/features/network/model/isolation.h"
 
 namespace core::client::firewall {
 namespace {
@@ -28,6 +28,12 @@ std::string ports_match(const std::vector<std::int64_t>& ports) {
   return ports.empty() ? "" : fmt::format(" {} th dport {{ {} }}", kWithPorts, fmt::join(distinct, ", "));
 }
 
+// Matches the address that any node has in the range. `field`: "saddr" or "daddr".
+std::string node_match(const ClusterSite& site, const char* field) {
+  return fmt::format("ip {0} {1} ip {0} & {2} == 0.0.0.1", field, site.range.text(),
+                     ipv4_text(static_cast<model::Ipv4>(site.subnet.size() - 1)));
+}
+
 class ClusterWriter {
  public:
   explicit ClusterWriter(const ClusterRules& rules)
@@ -39,8 +45,7 @@ class ClusterWriter {
         own_(ipv4_text(rules.site.address())),
         tunnel_("\"" + (rules.site.device.empty() ? "lo" : rules.site.device) + "\""),
         from_group_(fmt::format("iifgroup {}", kClusterInterfaceGroup)),
-        from_node_(fmt::format("ip saddr {} ip saddr & {} == 0.0.0.1", range_,
-                               ipv4_text(static_cast<model::Ipv4>(rules.site.subnet.size() - 1)))),
+        from_node_(node_match(rules.site, "saddr")),
         note_(fmt::format("{} update @{} {{ ip saddr . ip daddr . th dport }}", kWithPorts, kRefusedSet)) {}
 
   ClusterPart take() {
@@ -51,6 +56,7 @@ class ClusterWriter {
     write_admissions();
     write_names();
     write_borders();
+    write_isolation();
     write_filters();
     return std::move(out_);
   }
@@ -76,13 +82,17 @@ class ClusterWriter {
       for (const auto address : addresses) elements[ipv4_text(address)];
     }
     auto& internal = declare("set", "internal_groups", "type ipv4_addr");
-    auto& no_metadata = declare("set", "no_metadata_service", "type ipv4_addr");
+    auto& isolated = declare("set", "isolated_groups", "type ipv4_addr");
+    auto& exempt = declare("set", "exempt_ports", "type ipv4_addr . inet_service");
     auto& loops = declare("set", "loops", "type ipv4_addr . ipv4_addr");
     for (const auto& [address, group] : rules_.groups) {
       if (group.internal) internal[ipv4_text(address)];
-      if (group.no_metadata_service) no_metadata[ipv4_text(address)];
+      if (group.isolated) isolated[ipv4_text(address)];
+      if (group.exempt_port != 0) exempt[fmt::format("{} . {}", ipv4_text(address), group.exempt_port)];
       loops[fmt::format("{0} . {0}", ipv4_text(address))];
     }
+    auto& nodes = declare("set", "node_addresses", "type ipv4_addr");
+    for (const auto address : rules_.node_addresses) nodes[ipv4_text(address)];
     auto& ports = declare("set", "open_ports", "type inet_service");
     auto& places = declare("set", "open_places", "type ipv4_addr . inet_service");
     for (const auto& [address, port] : rules_.open_ports)
@@ -186,27 +196,46 @@ class ClusterWriter {
            fmt::format("ip saddr {} {} drop", range_, other('o'))});
   }
 
+  // The sender's node decides: all others see only that node's address. What returns from this chain still
+  // passes the rules for all groups.
+  void write_isolation() {
+    Texts rules{
+        fmt::format("ip daddr {} reject", model::kMetadataServiceRange),
+        fmt::format("ct original ip daddr {} return", services_),
+        fmt::format("ct original ip daddr {} return", ipv4_text(spare_resolver(rules_.site.address()))),
+        "meta l4proto tcp ip saddr . ct original proto-dst @exempt_ports return"};
+    if (rules_.dns_port != 0)
+      rules.push_back(
+          fmt::format("ct status dnat ip daddr {} {} th dport {} return", own_, kWithPorts, rules_.dns_port));
+    rules.insert(rules.end(), {"ct status dnat goto refuse",  // a published port, also of a container engine
+                               "fib daddr type local goto refuse", "ip daddr @node_addresses goto refuse",
+                               node_match(rules_.site, "daddr") + " goto refuse",
+                               fmt::format("ip daddr != {} jump refuse_guests", range_)});
+    chain("from_isolated", "", rules);
+  }
+
   void write_filters() {
     const std::string known = "ct state established,related accept";
-    chain(
-        "cluster_forward", "filter hook forward priority -5",
-        {fmt::format("ip daddr {} tcp flags & syn == syn tcp option maxseg size set rt mtu", range_),
-         // Another node has refused one of our groups.
-         fmt::format("ip daddr {} icmp type destination-unreachable icmp code admin-prohibited ct protocol "
-                     "{{ tcp, udp }} ct reply ip saddr {} update @{} "
-                     "{{ ct original ip saddr . ct reply ip saddr . ct original proto-dst }}",
-                     subnet_, range_, kRefusedSet),
-         // The instance has ended, or its node was given up. Without a reset, a connection pool would wait
-         // for TCP's timeout.
-         fmt::format("ct direction original ct status dnat ct original ip daddr {} ip daddr != @members "
-                     "meta l4proto tcp reject with tcp reset",
-                     services_),
-         known, "ip daddr @idle_names meta l4proto tcp reject with tcp reset", "ip daddr @idle_names reject",
-         fmt::format("ip saddr @internal_groups ip daddr != {} goto refuse", range_),
-         fmt::format("ip saddr @no_metadata_service ip daddr {} reject", model::kMetadataServiceRange),
-         fmt::format("ip daddr {} goto to_group", subnet_),
-         fmt::format("ip daddr {} iifgroup != {} drop", range_, kClusterInterfaceGroup)});
-    Texts to_node{known, "icmp type echo-request accept", "ct state invalid drop"};
+    // Before `known`, so that it also ends the connections that earlier rules have admitted.
+    const std::string isolation = "ip saddr @isolated_groups ct direction original jump from_isolated";
+    chain("cluster_forward", "filter hook forward priority -5",
+          {fmt::format("ip daddr {} tcp flags & syn == syn tcp option maxseg size set rt mtu", range_),
+           // Another node has refused one of our groups.
+           fmt::format("ip daddr {} icmp type destination-unreachable icmp code admin-prohibited ct protocol "
+                       "{{ tcp, udp }} ct reply ip saddr {} update @{} "
+                       "{{ ct original ip saddr . ct reply ip saddr . ct original proto-dst }}",
+                       subnet_, range_, kRefusedSet),
+           // The instance has ended, or its node was given up. Without a reset, a connection pool would wait
+           // for TCP's timeout.
+           fmt::format("ct direction original ct status dnat ct original ip daddr {} ip daddr != @members "
+                       "meta l4proto tcp reject with tcp reset",
+                       services_),
+           isolation, known, "ip daddr @idle_names meta l4proto tcp reject with tcp reset",
+           "ip daddr @idle_names reject",
+           fmt::format("ip saddr @internal_groups ip daddr != {} goto refuse", range_),
+           fmt::format("ip daddr {} goto to_group", subnet_),
+           fmt::format("ip daddr {} iifgroup != {} drop", range_, kClusterInterfaceGroup)});
+    Texts to_node{isolation, known, "icmp type echo-request accept", "ct state invalid drop"};
     if (rules_.dns_port != 0)
       to_node.push_back(fmt::format("ct status dnat {} th dport {} accept", kWithPorts, rules_.dns_port));
     to_node.insert(to_node.end(),

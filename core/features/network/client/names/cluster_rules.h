@@ -28,7 +28,8 @@ struct ClusterRules {
     std::vector<Admitted> admitted;
     std::vector<std::int64_t> ingress_ports = {};  // open to all nodes
     bool internal = false;
-    bool no_metadata_service = false;
+    bool isolated = false;  // core/features/network/model/isolation.h
+    std::uint16_t exempt_port = 0;
     friend bool operator==(const Group&, const Group&) = default;
   };
   ClusterSite site;
@@ -41,7 +42,8 @@ struct ClusterRules {
   std::map<model::Ipv4, std::vector<model::Ipv4>> backends = {};
   // The host ports that are open to groups, as (address, port). Address 0 stands for all addresses.
   std::set<std::pair<model::Ipv4, std::int64_t>> open_ports = {};
-  model::Ipv4 node_resolver = 0;  // where spare_resolver() leads; 0: nowhere
+  model::Ipv4 node_resolver = 0;                 // where spare_resolver() leads; 0: nowhere
+  std::vector<model::Ipv4> node_addresses = {};  // closed to isolated groups
   friend bool operator==(const ClusterRules&, const ClusterRules&) = default;
 };
 

@@ -8,7 +8,7 @@
 #include "core/base/limits/cluster_names.h"
 #include "core/base/text/ascii.h"
 #include "core/features/network/model/admission.h"
-#include "core/features/network/model/metadata_service.h"
+#include "core/features/network/model/isolation.h"
 #include "core/model/names/job_rules.h"
 #include "core/model/node/host_networks.h"
 
@@ -121,7 +121,8 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
         rules.groups[one.as.member.address] = {{},
                                                model::ingress_ports_of(*one.alloc),
                                                model::is_internal(*model::cluster_network_of(*one.alloc)),
-                                               model::gives_up_metadata_service(*one.alloc->job)};
+                                               model::is_isolated(*one.alloc->job),
+                                               model::exempt_port(*one.alloc->job)};
     for (auto& admission : model::admissions_of(*one.alloc)) {
       rules.audiences[admission.audience];
       group.admitted.push_back({std::move(admission.audience), std::move(admission.ports)});
@@ -156,6 +157,16 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
   for (auto& [key, best] : names)
     if (best.readiness != Readiness::coming)
       rules.backends[addresses.at(std::string(key))] = std::move(best.addresses);
+}
+
+void close_nodes(const std::optional<std::vector<Ipv4>>& addresses, firewall::ClusterRules& rules) {
+  for (auto& [address, group] : rules.groups) {
+    if (!group.isolated) continue;
+    if (addresses)
+      rules.node_addresses = *addresses;
+    else
+      group.internal = true;
+  }
 }
 
 std::vector<std::pair<Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc) {

@@ -22,10 +22,13 @@ using LocalGroups = std::map<AllocId, LocalGroup>;
 // Returns a network of only the local groups. A node that has lost its saved network while groups run uses
 // it, so that their rules still hold. REQUIRES: there is a group.
 firewall::ClusterSite site_around(const LocalGroups& local);
-// Fills in all but `site`, `dns_port`, `node_resolver` and `open_ports`. A name leads into the `silent`
-// subnets only if it has no equally ready instance elsewhere. REQUIRES: `site` is set.
+// Fills in all but `site`, `dns_port`, `node_resolver`, `node_addresses` and `open_ports`. A name leads into
+// the `silent` subnets only if it has no equally ready instance elsewhere. REQUIRES: `site` is set.
 void add_members(const Catalogue& catalogue, const LocalGroups& local,
                  const std::vector<model::Ipv4Range>& silent, firewall::ClusterRules& rules);
+// Closes the nodes' addresses to the isolated groups of `rules`. While these addresses are not known, such
+// groups reach nothing outside the cluster network.
+void close_nodes(const std::optional<std::vector<model::Ipv4>>& addresses, firewall::ClusterRules& rules);
 // The ports that the allocation names on the node, in the form of ClusterRules::open_ports.
 std::vector<std::pair<model::Ipv4, std::int64_t>> node_ports_of(const model::Allocation& alloc);
 

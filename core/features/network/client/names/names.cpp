@@ -333,6 +333,7 @@ void Names::publish() {
         firewall::ClusterRules{site_ ? *site_ : site_around(local_), dns_port_});
     rules->node_resolver = node_resolver_;
     add_members(catalogue_, local_, link_.silent, *rules);
+    close_nodes(link_.node_addresses, *rules);
     rules->open_ports = node_ports_.open();
   }
   if (rules && rules_ ? *rules != *rules_ : rules != rules_) out_.rules = rules_ = rules;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/features/network/model/admission.h"
+#include "core/features/network/model/isolation.h"
 
 namespace core::client::names {
 namespace {
@@ -53,9 +54,11 @@ std::vector<Explained> explain(const std::vector<Refused>& refused, const Catalo
     const auto *from = member_at(one.from), *to = member_at(one.to);
     const auto *sender = network_here(from), *receiver = network_here(to);
     if (sender != nullptr) {
+      const bool isolated = model::is_isolated(*local.at(from->alloc).alloc->job);
       const auto rule = to != nullptr                 ? rule_text(*from, *to, receiver)
                         : model::is_internal(*sender) ? "all its segments are internal"
-                                                      : "the node's own ports are closed to tasks";
+                        : isolated ? "the cluster's nodes are closed to previews and builds"
+                                   : "the node's own ports are closed to tasks";
       out.push_back(
           {from->alloc, fmt::format("its connection to port {} of {} was refused: {}", one.port,
                                     to != nullptr ? member_text(*to, *from) : ipv4_text(one.to), rule)});

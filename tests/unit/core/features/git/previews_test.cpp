@@ -2,12 +2,14 @@
 #include <catch2/catch.hpp>
 
 #include "core/features/compose/job/translate.h"
+#include "core/features/git/jobs.h"
 #include "core/features/git/model/names.h"
 #include "core/features/git/previews/check.h"
 #include "core/features/git/previews/choice.h"
 #include "core/features/git/previews/project.h"
 #include "core/features/ingress/records.h"
 #include "core/features/ingress/requested_routes.h"
+#include "core/features/network/model/isolation.h"
 #include "core/model/settings/name_space.h"
 #include "core/server/stored_records.h"
 #include "tests/support/builders.h"
@@ -115,6 +117,28 @@ TEST_CASE("a preview's container has a limit of memory, and keeps harmless setti
       branch_job("deploy: {resources: {limits: {memory: 4g}, reservations: {memory: 2g}}}", "", &kRules);
   CHECK(job->groups[0].tasks[0].config.at("memory_hard_limit").text == "512");
   CHECK(job->groups[0].tasks[0].resources->memory_mb == 64);
+}
+
+TEST_CASE("a preview runs only on nodes that isolate it, and has no exempt port", "[git]") {
+  auto job = branch_job("", "", &kRules);
+  CHECK(model::is_isolated(job.value()));
+  CHECK(std::ranges::count(job->constraints, model::node_level_constraint(kLevel7)) == 1);
+  job->meta[model::kExemptPortMeta] = "6379";
+  CHECK_THAT(preview_refusal(job), Catch::Contains("a port of the nodes"));
+}
+
+TEST_CASE("of the nodes' ports, a repository's jobs reach only the git host's own port for SSH", "[git]") {
+  const auto [url, port] = GENERATE(table<std::string, int>({{"ssh://git@example.com:2222/shop.git", 2222},
+                                                             {"ssh://git@example.com:22/shop.git", 0},
+                                                             {"ssh://git@example.com:443/shop.git", 0},
+                                                             {"ssh://git@example.com/shop.git", 0},
+                                                             {"git@example.com:6379", 0},
+                                                             {"https://example.com:8443/shop.git", 0}}));
+  git::Source source;
+  source.settings.url = url;
+  const auto job = git::poll_job(source);
+  CHECK(model::is_isolated(job));
+  CHECK(model::exempt_port(job) == port);
 }
 
 TEST_CASE("each domain of production gets one of the preview, the shortest the branch's own", "[git]") {

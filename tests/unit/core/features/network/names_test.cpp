@@ -6,6 +6,7 @@
 #include <catch2/catch.hpp>
 
 #include "core/features/network/model/admission.h"
+#include "core/features/network/model/isolation.h"
 #include "core/features/network/model/peer.h"
 #include "core/features/network/server/name_addresses.h"
 #include "core/model/cluster/cluster.h"
@@ -60,11 +61,12 @@ struct NamesScene {
     link();
     tell(core::client::Woke{});
   }
-  void link(const std::vector<cm::Ipv4Range>& silent = {}) {
+  void link(const std::vector<cm::Ipv4Range>& silent = {},
+            const std::optional<std::vector<cm::Ipv4>>& nodes = {}) {
     const auto range = *cm::Ipv4Range::parse("10.224.0.0/20");
     tell(
         Names::LinkChanged{{core::client::mesh::Link::State::ready, "", true, range, cm::service_range(range),
-                            *cm::Ipv4Range::parse("10.224.1.0/24"), "nomad-wg", 4649, 1420, silent}});
+                            *cm::Ipv4Range::parse("10.224.1.0/24"), "nomad-wg", 4649, 1420, silent, nodes}});
   }
   void apply(cm::Fact fact) {
     ++index.value;
@@ -322,6 +324,22 @@ TEST_CASE("a project of an earlier release keeps a name's address until another 
   s.start(wiki, "db", "10.224.2.2");
   s.follow();
   CHECK(s.backends(app, "db") == std::vector{cluster_ip("10.224.2.3")});
+}
+
+TEST_CASE("an isolated group reaches no node, and nothing outside while the nodes are unknown", "[names]") {
+  NamesScene s;
+  const std::vector nodes{cluster_ip("192.0.2.1"), cluster_ip("192.0.2.2")};
+  s.link({}, nodes);
+  s.start_here(named_job("shop", "shop", {"web"}), "web", "10.224.1.2");
+  CHECK(s.rules->node_addresses.empty());
+  s.start_here(named_job("draft", "shop", {"web"}, [](cm::Job& job) { cm::isolate(job, core::kLevel7); }),
+               "web", "10.224.1.3");
+  const auto group = [&](const char* address) { return s.rules->groups.at(cluster_ip(address)); };
+  CHECK(s.rules->node_addresses == nodes);
+  CHECK((group("10.224.1.3").isolated && !group("10.224.1.3").internal));
+  s.link();
+  CHECK(group("10.224.1.3").internal);
+  CHECK((!group("10.224.1.2").isolated && !group("10.224.1.2").internal));
 }
 
 TEST_CASE("a restarted agent has the same rules without a server", "[names]") {

@@ -196,6 +196,9 @@ TEST_CASE("tunnels reach nodes behind one NAT, at a second address, and over a n
     for (const auto& b : s.agents) CHECK((&a == &b || s.connected(a, b)));
   }
   CHECK(two.tunnels->link().mtu == 1420);
+  std::string addresses;
+  for (const auto ip : open.tunnels->link().node_addresses.value()) addresses += ipv4_text(ip) + " ";
+  CHECK(addresses == "192.168.0.2 192.168.0.3 198.51.100.1 198.51.100.2 198.51.101.1 203.0.113.9 ");
   CHECK(two.host.route_mtus == std::map<std::string, int>{{open.tunnels->link().subnet.text(), 1280}});
   s.pass(2min);
   for (const auto& a : s.agents) CHECK(a.node.conditions.empty());
@@ -307,7 +310,9 @@ TEST_CASE("a node that has lost its peers or its key does not take the network t
   SECTION("its device goes on") {
     const auto key = a.host.device->key;
     s.start(a);
-    CHECK(a.tunnels->link() == before);
+    auto expected = before;
+    if (a.tunnels->list().peers().empty()) expected.node_addresses.reset();
+    CHECK(a.tunnels->link() == expected);
     s.pass(30s);
     CHECK(a.host.device->key == key);
     CHECK(a.host.device->peers.size() == 1);
