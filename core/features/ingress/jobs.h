@@ -15,7 +15,7 @@
 
 namespace core::ingress {
 
-inline constexpr const char *kTraefikImage = "traefik:v3.8.3", *kLegoImage = "goacme/lego:v4.35.2";
+inline constexpr const char *kTraefikImage = "traefik:v3.7.23", *kLegoImage = "goacme/lego:v4.35.2";
 inline constexpr const char *kProxyJob = "proxy", *kProxyService = "proxy", *kLegoTask = "lego";
 inline constexpr const char *kProxyTask = "traefik", *kRoutesFile = "secrets/dynamic/routes.yml";
 inline constexpr std::string_view kTcpJobs = "tcp-", kOrderJobs = "certificate-";
