@@ -42,13 +42,19 @@ model::Job job_for_order(std::string id, model::JobType type, const std::string&
 
 // The git host may run in the cluster. Its own port for SSH can stay open, unlike that of the nodes' sshd or
 // of the ingress, which leads to other services too.
-void isolate_from_nodes(model::Job& job, const Source& source, FeatureLevel lowest) {
-  model::isolate(job, lowest);
+void isolate_from_nodes(model::Job& job, const Source& source) {
+  model::isolate(job, kLevel7);
   const auto host = host_of(source.settings.url);
   const auto port = parse_integer<std::uint16_t>(host.substr(host.rfind(':') + 1));
   constexpr std::array kSharedPorts{22, 80, 443};
   if (host.starts_with("ssh://") && port && std::ranges::count(kSharedPorts, *port) == 0)
     job.meta[model::kExemptPortMeta] = std::to_string(*port);
+}
+
+// A poll runs no code of the repository, and production's authors reach the nodes with its services anyway.
+void close_metadata_service(model::Job& job) {
+  model::isolate(job, kLevel6);
+  job.meta[model::kReachesNodesMeta] = "true";
 }
 
 std::string variables_rule(std::string_view path, std::string_view capabilities) {
@@ -83,7 +89,7 @@ model::JobKey job_key(std::string id) { return {kNamespace, {std::move(id)}}; }
 model::Job poll_job(const Source& source) {
   const Order order{.source = source.name, .cache = source.cache, .memory_mb = 512};
   auto job = job_for_order(poll_job_id(source.name), model::JobType::service, encode_order(order), 16);
-  isolate_from_nodes(job, source, kLevel6);
+  close_metadata_service(job);
   auto& group = job.groups.front();
   group.restart_policy = model::RestartPolicy{6, 1min, 5s, model::RestartMode::delay};
   group.update.emplace().max_parallel = 0;
@@ -93,8 +99,7 @@ model::Job poll_job(const Source& source) {
 model::Job run_job(const Source& source, const Target& target) {
   ASSERT(!target.runs.empty());
   auto job = job_for_order(run_job_id(source.name, target), model::JobType::batch, target.order, 64);
-  // Production is still deployed while its builder awaits the upgrade.
-  isolate_from_nodes(job, source, target.is_preview() ? kLevel7 : kLevel6);
+  target.is_preview() ? isolate_from_nodes(job, source) : close_metadata_service(job);
   if (target.is_preview()) job.priority = kPreviewPriority;
   if (!target.builder.empty()) job.affinities.push_back({"${node.unique.id}", target.builder.text, "=", 100});
   // Only the leader decides whether a commit is tried again.

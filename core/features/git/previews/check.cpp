@@ -130,7 +130,8 @@ Status check_preview_job(const model::Job& job, const std::string& project, cons
   if (job.starts_others() || job.everywhere()) return denied_to_preview("schedules or system jobs");
   if (!model::is_isolated(job) || std::ranges::count(job.constraints, model::heeds_metadata_key()) == 0)
     return denied_to_preview("a way to a cloud's metadata service");
-  if (job.meta.contains(model::kExemptPortMeta)) return denied_to_preview("a way to a port of the nodes");
+  if (model::reaches_nodes(job) || job.meta.contains(model::kExemptPortMeta))
+    return denied_to_preview("a way to a port of the nodes");
   for (const auto& group : job.groups)
     if (const auto checked = check_preview_group(group, project, rules); !checked.ok())
       return within("group " + quoted(group.name), checked.error());

@@ -11,7 +11,6 @@
 #include "core/features/git/server/commands.h"
 #include "core/features/git/server/removal.h"
 #include "core/features/ingress/server/order_steps.h"
-#include "core/features/network/model/isolation.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 
@@ -69,9 +68,8 @@ GitEvents keep_git_jobs(const git::Source& source, Setting& s, const Logger& log
   GitEvents out;
   for (auto& job : wanted_git_jobs(source)) {
     const auto key = model::key(job);
-    if (const auto stored = s.view.job(key);
-        stored && git::order_in(*stored) == git::order_in(job) &&
-        (job.type == model::JobType::batch || model::exempt_port(*stored) == model::exempt_port(job)))
+    if (const auto stored = s.view.job(key); stored && git::order_in(*stored) == git::order_in(job) &&
+                                             (job.type == model::JobType::batch || stored->meta == job.meta))
       continue;
     auto prepared = prepare_own_job(std::move(job), s);
     if (!prepared.ok())

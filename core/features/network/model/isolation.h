@@ -17,8 +17,13 @@ inline constexpr const char* kMetadataServiceRange = "169.254.169.0/24";
 inline constexpr const char* kIsolatedMeta = "nomad_no_metadata_service";
 // The one TCP port of the nodes that an isolated job may still reach.
 inline constexpr const char* kExemptPortMeta = "nomad_exempt_port";
+// With this key too, only the metadata service is closed.
+inline constexpr const char* kReachesNodesMeta = "nomad_reaches_nodes";
 
 inline bool is_isolated(const Job& job) { return job.meta.contains(kIsolatedMeta); }
+inline bool reaches_nodes(const Job& job) {
+  return !is_isolated(job) || job.meta.contains(kReachesNodesMeta);
+}
 
 // 0: none.
 inline std::uint16_t exempt_port(const Job& job) {

@@ -331,6 +331,8 @@ def isolated(results: Results, a: Machine, web: Instance, api: Instance) -> None
     results.equal('the same from isolated groups', [one.get(place) for _, one, place in closed], [''] * 5)
     results.equal('what an isolated group reaches', [far.get(place, PATIENT) for place in ('near:8080', f'{near.ip}:8080', '10.8.0.254:7100', f'{a.ip}:7200')],
                   [near.id, near.id, 'site', 'site'])
+    run(a, 'build', 'meta {\nnomad_no_metadata_service = "true"\nnomad_reaches_nodes = "true"\n}\n', group('step', 'a'), namespace='other')
+    results.equal("a published port, from a job like production's build", Instance(a, 'build', 'step').get(a.ip, PATIENT), web.id)
     results.check(near.address_of('api.default.internal', PATIENT) != '', 'an isolated group has no DNS')
     host.until('why names the isolation', lambda: 'closed to previews and builds' in ' '.join(a.run('nomad why -namespace other draft')[1].split()), 10)
 

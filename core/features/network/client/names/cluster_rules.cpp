@@ -83,11 +83,13 @@ class ClusterWriter {
     }
     auto& internal = declare("set", "internal_groups", "type ipv4_addr");
     auto& isolated = declare("set", "isolated_groups", "type ipv4_addr");
+    auto& closed = declare("set", "closed_to_nodes", "type ipv4_addr");
     auto& exempt = declare("set", "exempt_ports", "type ipv4_addr . inet_service");
     auto& loops = declare("set", "loops", "type ipv4_addr . ipv4_addr");
     for (const auto& [address, group] : rules_.groups) {
       if (group.internal) internal[ipv4_text(address)];
       if (group.isolated) isolated[ipv4_text(address)];
+      if (!group.reaches_nodes) closed[ipv4_text(address)];
       if (group.exempt_port != 0) exempt[fmt::format("{} . {}", ipv4_text(address), group.exempt_port)];
       loops[fmt::format("{0} . {0}", ipv4_text(address))];
     }
@@ -201,7 +203,7 @@ class ClusterWriter {
   void write_isolation() {
     Texts rules{
         fmt::format("ip daddr {} reject", model::kMetadataServiceRange),
-        fmt::format("ct original ip daddr {} return", services_),
+        "ip saddr != @closed_to_nodes return", fmt::format("ct original ip daddr {} return", services_),
         fmt::format("ct original ip daddr {} return", ipv4_text(spare_resolver(rules_.site.address()))),
         "meta l4proto tcp ip saddr . ct original proto-dst @exempt_ports return"};
     if (rules_.dns_port != 0)

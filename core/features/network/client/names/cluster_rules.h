@@ -30,6 +30,7 @@ struct ClusterRules {
     bool internal = false;
     bool isolated = false;  // core/features/network/model/isolation.h
     std::uint16_t exempt_port = 0;
+    bool reaches_nodes = true;
     friend bool operator==(const Group&, const Group&) = default;
   };
   ClusterSite site;

@@ -122,7 +122,8 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
                                                model::ingress_ports_of(*one.alloc),
                                                model::is_internal(*model::cluster_network_of(*one.alloc)),
                                                model::is_isolated(*one.alloc->job),
-                                               model::exempt_port(*one.alloc->job)};
+                                               model::exempt_port(*one.alloc->job),
+                                               model::reaches_nodes(*one.alloc->job)};
     for (auto& admission : model::admissions_of(*one.alloc)) {
       rules.audiences[admission.audience];
       group.admitted.push_back({std::move(admission.audience), std::move(admission.ports)});
@@ -161,7 +162,7 @@ void add_members(const Catalogue& catalogue, const LocalGroups& local,
 
 void close_nodes(const std::optional<std::vector<Ipv4>>& addresses, firewall::ClusterRules& rules) {
   for (auto& [address, group] : rules.groups) {
-    if (!group.isolated) continue;
+    if (group.reaches_nodes) continue;
     if (addresses)
       rules.node_addresses = *addresses;
     else

@@ -54,7 +54,7 @@ std::vector<Explained> explain(const std::vector<Refused>& refused, const Catalo
     const auto *from = member_at(one.from), *to = member_at(one.to);
     const auto *sender = network_here(from), *receiver = network_here(to);
     if (sender != nullptr) {
-      const bool isolated = model::is_isolated(*local.at(from->alloc).alloc->job);
+      const bool isolated = !model::reaches_nodes(*local.at(from->alloc).alloc->job);
       const auto rule = to != nullptr                 ? rule_text(*from, *to, receiver)
                         : model::is_internal(*sender) ? "all its segments are internal"
                         : isolated ? "the cluster's nodes are closed to previews and builds"

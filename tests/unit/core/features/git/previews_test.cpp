@@ -123,11 +123,11 @@ TEST_CASE("a preview runs only on nodes that isolate it, and has no exempt port"
   auto job = branch_job("", "", &kRules);
   CHECK(model::is_isolated(job.value()));
   CHECK(std::ranges::count(job->constraints, model::node_level_constraint(kLevel7)) == 1);
-  job->meta[model::kExemptPortMeta] = "6379";
+  job->meta[GENERATE(model::kExemptPortMeta, model::kReachesNodesMeta)] = "6379";
   CHECK_THAT(preview_refusal(job), Catch::Contains("a port of the nodes"));
 }
 
-TEST_CASE("of the nodes' ports, a repository's jobs reach only the git host's own port for SSH", "[git]") {
+TEST_CASE("of the nodes' ports, the run of a preview reaches only the git host's own port for SSH", "[git]") {
   const auto [url, port] = GENERATE(table<std::string, int>({{"ssh://git@example.com:2222/shop.git", 2222},
                                                              {"ssh://git@example.com:22/shop.git", 0},
                                                              {"ssh://git@example.com:443/shop.git", 0},
@@ -136,9 +136,11 @@ TEST_CASE("of the nodes' ports, a repository's jobs reach only the git host's ow
                                                              {"https://example.com:8443/shop.git", 0}}));
   git::Source source;
   source.settings.url = url;
-  const auto job = git::poll_job(source);
-  CHECK(model::is_isolated(job));
+  const auto job = git::run_job(source, {.label = "fix", .runs = {{}}});
+  CHECK_FALSE(model::reaches_nodes(job));
   CHECK(model::exempt_port(job) == port);
+  for (const auto& trusted : {git::poll_job(source), git::run_job(source, {.runs = {{}}})})
+    CHECK((model::is_isolated(trusted) && model::reaches_nodes(trusted)));
 }
 
 TEST_CASE("each domain of production gets one of the preview, the shortest the branch's own", "[git]") {
