@@ -72,7 +72,7 @@ const remove = (volume) => m(Action, {
 function restore(live, volume, nodes, backup) {
   const others = otherNodes(volume, nodes);
   const present = backup.Kind === 'dump' ?
-      'Its restore_command loads the dump over the present data, of which no copy is kept.' :
+      'Its restore_command loads the dump over the present data, of which a copy goes to the trash.' :
       `Its jobs restart. The present files ${
           volume.PluginID === 'mkdir' ? 'go to the trash' : 'are set aside on the node'}.`;
   return m(Action, {

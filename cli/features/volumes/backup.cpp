@@ -11,6 +11,7 @@
 #include "cli/features/volumes/backup.h"
 #include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/restore.h"
+#include "cli/moment.h"
 #include "cli/volume/host_volume.h"
 #include "core/base/json_members.h"
 #include "core/base/text/ascii.h"
@@ -62,6 +63,16 @@ core::Result<std::string> opened_password(const Call& call, std::string_view sea
   return password;
 }
 
+// Empty unless the restore has put the earlier data into one entry of the trash. It begins with a line break.
+std::string undo_advice(const std::string& ns, const BackupOutcome& outcome) {
+  constexpr std::string_view kTrash = "/.nomad/trash/";
+  const auto at = outcome.replaced.find(kTrash);
+  if (at == std::string::npos || outcome.replaced.contains(" and ")) return "";
+  return "\n`" +
+         core::model::volume_command("undelete -replace", ns, outcome.replaced.substr(at + kTrash.size())) +
+         "` undoes the restore.";
+}
+
 // The requests about the volume that the command's first word names.
 class BackupsOf {
  public:
@@ -71,6 +82,7 @@ class BackupsOf {
     return BackupsOf(call, std::move(volume));
   }
   const std::string& name() const { return volume_.name; }
+  const std::string& ns() const { return volume_.ns; }
 
   core::Result<Reply> get() const { return call_.get("Error querying backups", path("/backups"), scope()); }
   core::Result<ShownBackups> read() const {
@@ -98,7 +110,8 @@ class BackupsOf {
       if (tells) show_stage(call_, now);
       return core::ok_status();
     }));
-    if (!outcome.error.empty()) return core::within(failing, {core::Errc::rejected, outcome.error});
+    if (!outcome.error.empty())
+      return core::within(failing, {core::Errc::rejected, outcome.error + undo_advice(volume_.ns, outcome)});
     return outcome;
   }
   core::Status end() const {
@@ -243,8 +256,17 @@ core::Result<int> back_up(Call& call) {
   return 0;
 }
 
+struct RestoreRequest {
+  std::string backup, node;  // no backup: the newest
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("BackupID", &RestoreRequest::backup);
+    visit("Node", &RestoreRequest::node);
+  }
+};
+
 // A word is a backup if the volume has one that begins so, and a node otherwise.
-core::Result<std::string> restore_request(const Call& call, const ShownBackups& all) {
+core::Result<RestoreRequest> restore_request(const Call& call, const ShownBackups& all) {
   auto backup = call.text("backup"), node = call.text("node");
   for (std::size_t i = 1; i < call.words.size(); ++i) {
     const auto& word = call.words[i];
@@ -259,9 +281,7 @@ core::Result<std::string> restore_request(const Call& call, const ShownBackups& 
           (is_backup ? " is a second backup" : " is no backup of the volume, and a node is named already"));
     place = word;
   }
-  core::json::Writer body;
-  core::JsonMembers(body).add("BackupID", backup == "latest" ? "" : backup).add("Node", node);
-  return body.take();
+  return RestoreRequest{backup == "latest" ? "" : backup, node};
 }
 
 constexpr std::string_view kRestoreFailing = "Error restoring the volume";
@@ -271,10 +291,13 @@ core::Status follow_restore(const Call& call, const BackupsOf& volume, const std
     return call.out("The restore of volume " + core::quoted(volume.name()) + " has begun"), core::ok_status();
   TRY(const auto outcome, volume.follow(kRestoreFailing, run, true));
   call.out("Restored backup " + call.id(outcome.backup) + " of volume " + core::quoted(volume.name()));
+  std::string undo;
   if (const auto all = volume.read(); all.ok()) {
-    for (const auto& one : all->backups)
-      if (one.id == outcome.backup)
-        call.say("It lacks what was written after " + core::format_rfc3339(one.time.at) + ".");
+    for (const auto& one : all->backups) {
+      if (one.id != outcome.backup) continue;
+      call.say("It lacks what was written after " + core::format_rfc3339(one.time.at) + ".");
+      if (one.kind == core::model::BackupKind::dump) undo = undo_advice(volume.ns(), outcome);
+    }
     if (!all->backups.empty() && all->backups.front().bytes == 0 && all->backups.front().id != outcome.backup)
       call.say("The newer backup " + call.id(all->backups.front().id) + " is empty.");
     warn_if_foreign(call, *all);
@@ -283,7 +306,8 @@ core::Status follow_restore(const Call& call, const BackupsOf& volume, const std
     call.say("The data that it had before is in " + outcome.replaced + " until you remove it." +
              (outcome.replaced.ends_with("/old") ? ""
                                                  : " Nodes keep such data of `mkdir` volumes in their trash; "
-                                                   "see `nomad volume trash -verbose`."));
+                                                   "see `nomad volume trash -verbose`.") +
+             undo);
   return core::ok_status();
 }
 
@@ -356,8 +380,17 @@ core::Result<int> restore_backup(Call& call) {
     TRY(volume.refresh(true));
     TRY(all, volume.read());
   }
-  TRY(auto body, restore_request(call, all));
-  TRY(const auto run, volume.begin(kRestoreFailing, "/restore", std::move(body)));
+  TRY(const auto request, restore_request(call, all));
+  // As on the servers, the newest backup is one with data. They refuse a backup that is not listed.
+  std::ranges::stable_partition(all.backups, [](const auto& one) { return one.bytes > 0; });
+  const auto chosen =
+      std::ranges::find_if(all.backups, [&](const auto& one) { return one.id.starts_with(request.backup); });
+  if (chosen != all.backups.end())
+    if (const auto code = unless_restore_confirmed(
+            call, volume.name(), "backup " + call.id(chosen->id) + " of " + local_time(chosen->time.at),
+            chosen->time.at))
+      return *code;
+  TRY(const auto run, volume.begin(kRestoreFailing, "/restore", core::to_json(request)));
   TRY(follow_restore(call, volume, run));
   return 0;
 }
@@ -448,14 +481,14 @@ Commands volume_backup_commands() {
          option("node", "node", "The node that gets the volume; by default the one that has it."),
          flag("lost",
               "Restore the volumes of all nodes that are down or gone, on nodes that can run their jobs."),
-         kDetach, kCancel, kVerbose},
-        "With -at or -copy it takes any copy that `volume copies` lists, and the present data goes to the "
-        "trash. Otherwise it fetches the whole backup first. Files then take the place of the volume's, "
-        "while its jobs are "
-        "stopped; "
-        "the replaced files stay on the node. A dump is fed to restore_command in the running task. The "
-        "backups of "
-        "a lost cluster need its recovery key, from NOMAD_RECOVERY_KEY or the terminal."},
+         flag("yes", "Do not ask on a terminal."), kDetach, kCancel, kVerbose},
+        "With -at or -copy it takes any copy that `volume copies` lists, and otherwise a backup. On a "
+        "terminal it "
+        "says how far back that goes, and asks. Files take the place of the volume's, while its jobs are "
+        "stopped. "
+        "A dump is fed to restore_command in the running task. In both cases the node keeps the present "
+        "data. "
+        "The backups of a lost cluster need its recovery key, from NOMAD_RECOVERY_KEY or the terminal."},
        restore_backup}};
   all.back().spec.flags_may_follow = true;
   all.push_back({std::move(password), print_backup_password});

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/volumes/restore.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "cli/commands.h"
@@ -67,15 +69,21 @@ core::Result<int> restore_whole(const Call& call, const HostVolumeStub& volume, 
   const auto& copy = chosen.copy;
   if (chosen.at && chosen.asked != volume.node_id) TRY(check_stays_together(call, volume, copy));
   TRY(auto staged, stage_recent_snapshot(call, volume, chosen, {}));
+  if (!staged && (copy.kind == CopyKind::standby || copy.kind == CopyKind::stray))
+    return core::Error{core::Errc::rejected,
+                       "That is " + copy.name + ", which this makes the volume: " + copy.command};
+  if (!staged) TRY(check_stays_together(call, volume, copy));
+  if (const auto code = unless_restore_confirmed(
+          call, volume.name, staged ? staged->from : copy.name + " of " + local_time(copy.time.at),
+          staged ? staged->time : copy.time.at)) {
+    if (staged) discard_staged(call, *staged);
+    return *code;
+  }
   if (!staged && copy.kind == CopyKind::backup) {
     TRY(restore_backup_by_id(call, volume, copy.id));
     return 0;
   }
-  if (!staged && (copy.kind == CopyKind::standby || copy.kind == CopyKind::stray))
-    return core::Error{core::Errc::rejected,
-                       "That is " + copy.name + ", which this makes the volume: " + copy.command};
   if (!staged) {
-    TRY(check_stays_together(call, volume, copy));
     TRY(staged, copy.kind == CopyKind::trash
                     ? StagedCopy{copy.id, copy.node.text, copy.name + " of " + local_time(copy.time.at)}
                     : stage_listed(call, volume, copy, {}));
@@ -115,6 +123,16 @@ const VolumeCopy* snapshot_after(const std::vector<VolumeCopy>& copies, const Ho
 }
 
 }  // namespace
+
+std::optional<int> unless_restore_confirmed(const Call& call, const std::string& volume,
+                                            const std::string& copy, core::WallTime time) {
+  if (call.has("yes") || !call.on_terminal() || ::isatty(STDIN_FILENO) == 0) return std::nullopt;
+  const auto span =
+      std::chrono::floor<std::chrono::seconds>(std::max(call.context.now() - time, core::Duration()));
+  call.say("Volume " + core::quoted(volume) + " goes back by " + core::format_duration(span) + ", to " +
+           copy + ". It loses all later writes; its node keeps a copy of the present data.");
+  return unless_confirmed(call.context, "Restore it? (-yes confirms this.)", "Cancelled");
+}
 
 bool names_a_copy(const Call& call) {
   return call.given("at") || call.given("copy") || call.given("into") || call.given("path");

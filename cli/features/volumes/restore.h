@@ -9,6 +9,11 @@
 
 namespace cli {
 
+// On a terminal, says how far back the volume goes, and asks. `copy` names the data of `time`. Returns the
+// exit code unless the restore is to begin.
+std::optional<int> unless_restore_confirmed(const Call& call, const std::string& volume,
+                                            const std::string& copy, core::WallTime time);
+
 // Whether `volume restore` has -at, -copy, -into or -path.
 bool names_a_copy(const Call& call);
 core::Result<int> restore_copy(const Call& call);

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 """An agent that is server and client, of this program or of HashiCorp's, on the default ports."""
+import contextlib
 import os
 import pathlib
+import pty
 import re
 import subprocess
+import termios
 from typing import Any
 
 from harness import host, programs
@@ -119,6 +122,21 @@ class Agent:
         done = subprocess.run([program or self.program, *words], env={**os.environ, 'NOMAD_ADDR': self.url, 'NOMAD_TOKEN': self.token},
                               capture_output=True, text=True, timeout=90, cwd=host.WORK)
         return done.returncode, done.stdout + done.stderr
+
+    def on_terminal(self, answer: str, *words: str, cwd: pathlib.Path = host.WORK) -> tuple[int, str]:
+        """Runs a command on a terminal, and types the answer. Returns its exit code and its output."""
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(ours, (30, 500))
+        os.write(ours, f'{answer}\n'.encode())
+        said = b''
+        with subprocess.Popen([self.program, *words], env={**os.environ, 'NOMAD_ADDR': self.url}, cwd=cwd,
+                              stdin=theirs, stdout=theirs, stderr=theirs) as command:
+            os.close(theirs)
+            with contextlib.suppress(OSError):  # the terminal's end is an error
+                while chunk := os.read(ours, 4096):
+                    said += chunk
+        os.close(ours)
+        return command.returncode, said.decode()
 
     def run(self, job: str, *flags: str) -> None:
         code, said = self.command('job', 'run', '-detach', *flags, job_file(job))

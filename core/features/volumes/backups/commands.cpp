@@ -112,6 +112,7 @@ void on_stage_failed(const model::BackupReport& report, BackupStep& step) {
     all.locked = true;
     all.sealed_password = report.sealed_password;
   }
+  if (report.stage == BackupStage::feeding) return step.end_feeding(report);
   if (report.stage != BackupStage::switching) return step.end(report.error);
   if (report.touched && !step.run().elsewhere()) return void(step.run().trouble = report.error);
   all.torn = step.run().was_torn;
@@ -142,8 +143,9 @@ void on_stage_done(model::BackupReport report, BackupStep& step, const Setting& 
       return void(step.stop_users());
     case BackupStage::switching:
       return step.switched(report);
-    case BackupStage::tidying:
     case BackupStage::feeding:
+      return step.end_feeding(report);
+    case BackupStage::tidying:
     case BackupStage::stopping:
     case BackupStage::placing:
       return step.end("");

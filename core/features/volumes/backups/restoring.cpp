@@ -248,6 +248,11 @@ Status begin_fetching(Result<VolumeBackup> chosen, BackupStep& step, const Setti
     return restore_refused("the backup is a dump, and the volume's `backup` block has no restore_command");
   if (is_dump && !run.elsewhere() && step.users().empty())
     return restore_refused("the backup is a dump, which restore_command reads in a task: run the job first");
+  if (const auto node = s.view.node(run.node);
+      is_dump && !run.elsewhere() && node && model::node_level(*node) < kLevel7)
+    return restore_refused("the backup is a dump, and node " + node->name + " needs release " +
+                           release_of(kLevel7) +
+                           " to keep the data that it overwrites: upgrade that node, or name another");
   step.enter(BackupStage::fetching);
   run.chooses = false;
   run.backup = std::move(backup);

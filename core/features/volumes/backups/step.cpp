@@ -203,11 +203,12 @@ void BackupStep::begin_switch() {
   if (!run().elsewhere()) backups().torn = true;
 }
 
+std::string BackupStep::where(const NodeId& id, const std::string& path) const {
+  const auto node = s_->view.node(id);
+  return path.empty() ? path : (node ? node->name : id.text) + ":" + path;
+}
+
 void BackupStep::switched(const model::BackupReport& report) {
-  const auto where = [&](const NodeId& id, const std::string& path) {
-    const auto node = s_->view.node(id);
-    return path.empty() ? path : (node ? node->name : id.text) + ":" + path;
-  };
   backups().torn = false;
   backups().incomplete = true;
   auto& volume = change_volume();
@@ -236,7 +237,14 @@ void BackupStep::placed() {
 
 void BackupStep::begin_feeding() {
   enter(BackupStage::feeding);
+  run().was_complete = !backups().incomplete && model::cluster_level(s_->view) >= kLevel7;
   backups().incomplete = true;
+}
+
+void BackupStep::end_feeding(const model::BackupReport& report) {
+  if (!report.replaced.empty()) run().replaced = where(run().node, report.replaced);
+  if (!report.touched && run().was_complete) backups().incomplete = false;
+  end(report.error);
 }
 
 // Lifts the restore's hold on the volume, and creates evaluations for the jobs that ask for it. Nothing else

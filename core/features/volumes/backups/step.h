@@ -40,6 +40,7 @@ class BackupStep {
   void switched(const model::BackupReport& report);
   void placed();
   void begin_feeding();
+  void end_feeding(const model::BackupReport& report);
   // Whether the run's node has listed a directory of its own, which lacks the newest backup that is known.
   bool misses_newest(const std::vector<model::VolumeBackup>& snapshots);
   void take_listing(model::BackupReport report);
@@ -55,6 +56,8 @@ class BackupStep {
   BackupStep(Setting& s, model::DynamicHostVolume volume) : s_(&s), volume_(std::move(volume)) {}
   model::DynamicHostVolume& change_volume();
   void release();
+  // "NODE:PATH"; empty without a path.
+  std::string where(const NodeId& id, const std::string& path) const;
 
   Setting* s_;
   model::DynamicHostVolume volume_;

@@ -100,6 +100,7 @@ struct BackupRun {
   bool anew = false;        // the node has lost its copy, so a dump is restored as on another node
   bool takes_over = false;  // an operator accepts the repository as it is
   std::optional<CopyTarget> extracts = {};  // it ends after `fetching`, and leaves the volume as it is
+  bool was_complete = false;                // VolumeBackups::incomplete was false until `feeding` began
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ID", &BackupRun::id);
@@ -121,6 +122,7 @@ struct BackupRun {
     visit("Anew", &BackupRun::anew, kLevel5);
     visit("TakesOver", &BackupRun::takes_over, kLevel5);
     visit("Extracts", &BackupRun::extracts, kLevel6, kOmittedIfUnused);
+    visit("WasComplete", &BackupRun::was_complete, kLevel7, kOmittedIfUnused);
   }
   bool restores() const { return chooses || stage >= BackupStage::fetching; }
   bool elsewhere() const { return node != from || anew || extracts; }
@@ -262,7 +264,7 @@ struct BackupReport {
   bool locked = false;
   std::string sealed_password = {};
   std::vector<VolumeBackup> snapshots = {};   // `listing`, `keeping`: all; `saving`: the new one
-  std::string host_path = {}, replaced = {};  // `switching`
+  std::string host_path = {}, replaced = {};  // `switching`; `replaced` also for `feeding`
   bool touched = false;                       // `switching` or `feeding` failed after it changed the volume
   std::string repository = {};                // these two: see VolumeBackups
   bool foreign = false;

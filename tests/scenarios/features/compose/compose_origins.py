@@ -1,10 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
 """`up` stays within its project: the questions before it touches another origin's services, or another project's visitors."""
-import contextlib
-import os
-import pty
-import subprocess
-import termios
 from typing import Any
 
 from features.compose.compose_checkouts import compose_in, registered, write_services
@@ -20,18 +15,7 @@ RAW_EXEC = '\nplugin "raw_exec" {\nconfig { enabled = true }\n}'
 
 def answering(shop: Shop, folder: str, answer: str, *words: str) -> tuple[int, str]:
     """Runs a command on a terminal. Returns its exit code and its output."""
-    ours, theirs = pty.openpty()
-    termios.tcsetwinsize(ours, (30, 500))
-    os.write(ours, f'{answer}\n'.encode())
-    said = b''
-    with subprocess.Popen([shop.api.program, 'compose', *words], env={**os.environ, 'NOMAD_ADDR': shop.api.url}, cwd=host.WORK / folder,
-                          stdin=theirs, stdout=theirs, stderr=theirs) as command:
-        os.close(theirs)
-        with contextlib.suppress(OSError):  # the terminal's end is an error
-            while chunk := os.read(ours, 4096):
-                said += chunk
-    os.close(ours)
-    return command.returncode, said.decode()
+    return shop.api.on_terminal(answer, 'compose', *words, cwd=host.WORK / folder)
 
 
 def origin(results: Results) -> None:

@@ -184,14 +184,21 @@ def in_container(results: Results, engine: str) -> None:
     dump = os.urandom(5_000_000)
     (folder(api, 'rows') / 'dump').write_bytes(dump)
     back_up(api, 'rows')
-    succeeds(api, 'volume', 'restore', 'rows')
+    (folder(api, 'rows') / 'fed').write_text('later')
+    said = api.on_terminal('n', 'volume', 'restore', 'rows', '-at', '0s')[1]
+    results.check('goes back by' in said and (folder(api, 'rows') / 'fed').read_text() == 'later', f'a restore that is declined: {said}')
+    undo = succeeds(api, 'volume', 'restore', 'rows').split('`nomad ')[-1].split('`')[0].split()
     results.check((folder(api, 'rows') / 'fed').read_bytes() == dump, 'restore_command has not got the dump')
+    host.until('the servers list the earlier data', lambda: undo[-1] in succeeds(api, 'volume', 'copies', 'rows'))
+    succeeds(api, *undo)
+    results.equal('the file after the restore is undone', (folder(api, 'rows') / 'fed').read_bytes()[:9], b'later')
+    goes_on(api)
 
     (folder(api, 'rows') / 'dump').write_bytes(b'hollow')
     said = succeeds(api, 'volume', 'backup', 'rows')
     results.check('has only 6 B, but backup' in said, f'no warning of a hollow dump in: {said}')
     fails(results, api, 'has 4.8 MiB', 'volume', 'restore', 'rows')
-    results.check((folder(api, 'rows') / 'fed').read_bytes() == dump, 'restore_command has got the hollow dump')
+    results.check((folder(api, 'rows') / 'fed').read_bytes() == b'later', 'restore_command has got the hollow dump')
 
 
 def schedule(results: Results) -> None:

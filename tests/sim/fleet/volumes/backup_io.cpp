@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/volumes/backup_io.h"
 
+#include "core/features/volumes/client/snapshots/staging.h"
 #include "tests/sim/client/allocs.h"
 #include "tests/sim/fleet/agent.h"
 
@@ -118,6 +119,7 @@ core::Result<BackupIo::Response> BackupIo::finish(const Work& work, bool was_qui
   if (work.step == dump && fails && fleet_.repository.exists)
     fleet_.repository.save(work, {}, false);  // as restic 0.14 does
   if (fails) return core::Error{core::Errc::io, "the step fails"};
+  if (work.step == keep) return keep_present(order, was_quiet && quiet);
   if (work.step >= look) return finish_restore(work);
   if (work.step == snapshot) {
     if (!machine_.volumes.pooled.contains(order.volume.id))
@@ -145,6 +147,18 @@ core::Result<BackupIo::Response> BackupIo::finish(const Work& work, bool was_qui
   return fleet_.repository.save(work, directory->second, work.step == dump || (was_quiet && quiet));
 }
 
+// A copy that a writer has disturbed does not count: the runner must make another.
+core::Result<BackupIo::Response> BackupIo::keep_present(const core::model::BackupOrder& order, bool quiet) {
+  auto& disk = machine_.volumes;
+  if (!disk.directories.contains(order.volume.id))
+    return core::Error{core::Errc::not_found, "the directory is gone"};
+  const auto entry =
+      core::client::snapshots::overwritten_entry(order.volume, order.run.id, fleet_.world.wall());
+  disk.trashed[entry.id] = {entry, disk.directories.at(order.volume.id)};
+  if (quiet) kept_.insert(order.run.id);
+  return Response(backups::Switched{"", "/trash/" + entry.id});
+}
+
 core::Result<BackupIo::Response> BackupIo::finish_restore(const Work& work) {
   const auto& order = *work.order;
   auto& workplace = machine_.workplaces[order.run.id];
@@ -160,6 +174,8 @@ core::Result<BackupIo::Response> BackupIo::finish_restore(const Work& work) {
   if (work.step == backups::Step::discard) workplace = {};
   if (work.step == backups::Step::feed) {
     if (!machine_.processes.runs(work.tasks.at(0))) return core::Error{core::Errc::io, "the task has ended"};
+    if (!order.run.elsewhere() && !kept_.contains(order.run.id))
+      fleet_.world.fail("I22: a dump is fed over data of which no copy is kept");
     fleet_.volumes.give_up(order.volume, workplace.data);
     fleet_.volumes.waive(std::exchange(machine_.volumes.directories.at(order.volume.id), workplace.data));
   }

@@ -24,6 +24,7 @@ class BackupIo {
   void begin(core::CallId call, const Work& work);
   core::Result<Response> finish(const Work& work, bool was_quiet);
   core::Result<Response> finish_restore(const Work& work);
+  core::Result<Response> keep_present(const core::model::BackupOrder& order, bool quiet);
   core::Result<Response> exchange(const core::model::BackupOrder& order);
   core::client::backups::Users users();
   std::set<Life> lives();
@@ -33,7 +34,7 @@ class BackupIo {
   Machine& machine_;
   Fleet& fleet_;
   std::set<core::CallId> cancelled_;
-  std::set<std::string> holds_;
+  std::set<std::string> holds_, kept_;      // runs
   std::map<std::string, Store> snapshots_;  // by run
   std::set<Life> seen_, frozen_, stopped_;
   client::Stepper<core::client::backups::BackupRunner> runner_;

@@ -10,6 +10,7 @@
 #include "agent/client/node_driver.h"
 #include "agent/config/config.h"
 #include "agent/features/volumes/client/backups/pauses.h"
+#include "agent/features/volumes/client/backups/present_data.h"
 #include "agent/features/volumes/client/backups/repository.h"
 #include "agent/features/volumes/client/backups/restic_process.h"
 #include "agent/features/volumes/client/backups/volume_files.h"
@@ -63,6 +64,8 @@ class BackupRole {
   core::Status fetch(core::CallId call, const Work& work, const Reply& reply);
   core::Status shelve(const Work& work, const Reply& reply);
   core::Status exchange(const Work& work, const Reply& reply);
+  core::Status keep(core::CallId call, const Work& work, const Reply& reply);
+  void go_on_keeping(core::CallId call, const std::shared_ptr<PresentData>& data, const Reply& reply);
   core::Status feed(core::CallId call, const Work& work, const Reply& reply);
   paths::Place place_of(const Work& work) const;
   RestoreFiles files_of(const Work& work) const {

@@ -192,6 +192,29 @@ core::Status BackupRole::exchange(const Work& work, const Reply& reply) {
                    });
 }
 
+core::Status BackupRole::keep(core::CallId call, const Work& work, const Reply& reply) {
+  const auto& order = *work.order;
+  running_[call] = nullptr;
+  go_on_keeping(call,
+                std::make_shared<PresentData>(
+                    tools_.disk, place_of(work), files_of(work),
+                    core::client::snapshots::overwritten_entry(order.volume, order.run.id, loop_.wall())),
+                reply);
+  return core::ok_status();
+}
+
+void BackupRole::go_on_keeping(core::CallId call, const std::shared_ptr<PresentData>& data,
+                               const Reply& reply) {
+  disk_.submit([data] { return data->advance(); },
+               lifetime_.guard([this, call, data, reply](const core::Result<bool>& complete) {
+                 if (complete.ok() && *complete) tools_.on_trashed();
+                 if (!running_.contains(call)) return;
+                 if (!complete.ok()) return reply(complete.error());
+                 if (!*complete) return go_on_keeping(call, data, reply);
+                 reply(BackupResponse(core::client::backups::Switched{"", data->path()}));
+               }));
+}
+
 core::Status BackupRole::feed(core::CallId call, const Work& work, const Reply& reply) {
   using Dump = std::shared_ptr<paths::Descriptor>;
   const auto run = [this, call, work, reply](const core::Result<Dump>& dump) -> core::Status {
@@ -278,6 +301,8 @@ core::Status BackupRole::start(core::CallId call, const Work& work, const Reply&
       return shelve(work, reply);
     case Step::exchange:
       return exchange(work, reply);
+    case Step::keep:
+      return keep(call, work, reply);
     case Step::feed:
       return feed(call, work, reply);
   }

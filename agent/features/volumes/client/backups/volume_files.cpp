@@ -161,6 +161,13 @@ core::Result<paths::Descriptor> RestoreFiles::begin_dump() const {
   return paths::create_file(work.number(), "fetching", 0600);
 }
 
+core::Result<std::string> RestoreFiles::begin_present() const {
+  TRY(const auto work, workplace(false));
+  TRY(paths::remove_tree(work.number(), "present"));
+  TRY(const auto target, paths::make_directory(work.number(), "present", kAgentOnly));
+  return paths::real_path(target.number());
+}
+
 core::Status RestoreFiles::seal() const {
   TRY(const auto work, workplace(false));
   struct stat info {};
@@ -246,7 +253,7 @@ core::Status sweep_workplaces(const std::string& volumes, const std::set<std::st
   for (const auto& run : paths::list(all->number())) {
     const auto work = paths::find_directory(all->number(), run);
     if (runs.contains(run) || !work.ok()) continue;
-    for (const char* name : {"fetching", "fetched", "done", "dump", "fed"})
+    for (const char* name : {"fetching", "fetched", "done", "dump", "fed", "present"})
       TRY(paths::remove_tree(work->number(), name));
     // These calls fail unless the directory is empty.
     (void)::unlinkat(work->number(), "old", AT_REMOVEDIR);

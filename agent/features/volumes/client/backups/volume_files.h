@@ -9,7 +9,8 @@
 //   fetching ─> fetched ─> fetched, leaving ─> fetched, old ─> done, old      files, for its entries
 //   fetching ─> dump ─> fed                                                    a dump
 //
-// `old` has what the volume had before, and is never removed.
+// `old` has what the volume had before, and is never removed. `present` is a copy that is on its way to the
+// trash.
 #pragma once
 
 #include <set>
@@ -34,6 +35,8 @@ class RestoreFiles {
   // Makes an empty directory for restic, and returns its path.
   core::Result<std::string> begin_files() const;
   core::Result<paths::Descriptor> begin_dump() const;
+  // Makes an empty directory for a copy of the data that a dump overwrites, and returns its path.
+  core::Result<std::string> begin_present() const;
   core::Status seal() const;
   core::Status discard() const;
   // Whether the volume gets a new directory, by rename_to(). Otherwise exchange() replaces its entries.

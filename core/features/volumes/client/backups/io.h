@@ -77,6 +77,7 @@ enum class Step {
   discard,     // what was fetched in part
   shelve,      // Switched, whose `replaced` is the entry of the trash that has what was fetched
   exchange,    // Switched. Errc::rejected: the volume is as it was; other errors: it may not be.
+  keep,        // Switched, whose `replaced` is the path of a new entry of the trash with the volume's files
   feed         // the dump to restore_command in Work::tasks
 };
 

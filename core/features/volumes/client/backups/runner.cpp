@@ -23,7 +23,7 @@ Output BackupRunner::step(const Input& input, Now now) {
   for (const auto& id : limits_.take_due(now.at)) {
     auto& run = runs_.at(id);
     fail(run, run.holding ? "the tasks were held for " + format_duration(limits::kQuiescedTimeMax) +
-                                ", and the last pass had not ended"
+                                ", and their files were not copied yet"
                           : "no task that mounts the volume has started, so restore_command did not run");
   }
   for (const auto& id : waits_.take_due(now.at)) wake(id);
@@ -128,7 +128,8 @@ void BackupRunner::report(Run& run, model::BackupReport report) {
 }
 
 void BackupRunner::fail(Run& run, const std::string& error) {
-  report(run, {.error = error.empty() ? "it has failed" : error, .touched = run.touched});
+  report(run,
+         {.error = error.empty() ? "it has failed" : error, .replaced = run.kept, .touched = run.touched});
 }
 
 void BackupRunner::release(Run& run) {

@@ -5,7 +5,7 @@
 // Guarantees: a snapshot is reported only if no writer ran during its last pass, or if its command ended with
 // 0; tasks go on when the pass ends, fails, stalls, takes too long or is no longer ordered; files are
 // switched only when the whole backup is on the node and no allocation has the volume; a dump is fed at most
-// once.
+// once, and only when the trash has the data that it overwrites.
 #pragma once
 
 #include <map>
@@ -60,7 +60,8 @@ class BackupRunner {
     bool touched = false;                                             // the volume may have been changed
     std::set<std::pair<TaskId, WallTime>> paused = {}, stopped = {};  // with their start
     std::string failure = {};                                         // to be reported after `discard`
-    Progress progress = {};                                           // as last measured
+    std::string kept = {};    // where the data is that the dump overwrites
+    Progress progress = {};   // as last measured
     Instant progressed = {};  // when the last pass most recently made progress
     Backoff retry{5s, 5min};
   };
@@ -89,6 +90,8 @@ class BackupRunner {
   void on_users(Run& run, const Users& users);
   void quiesce(Run& run, const Users& users);
   void feed_when_ready(Run& run, const Users& users);
+  void hold(Run& run);
+  void on_kept(Run& run, std::string path);
   void on_pass(Run& run, Step step, const Snapshots& made);
   void on_workplace(Run& run, Workplace workplace);
   void save_in_place(Run& run);

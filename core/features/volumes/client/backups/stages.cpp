@@ -10,7 +10,7 @@
 //   tidying    forget
 //   fetching   look, open, fetch, seal, [shelve]
 //   switching  find_users..., look, [open, fetch, seal], exchange
-//   feeding    look, find_users..., feed
+//   feeding    look, find_users..., [hold, (find_users, pause or stop)..., keep, find_users...], feed
 #include <algorithm>
 
 #include "core/base/limits/volume_backups.h"
@@ -187,7 +187,8 @@ void BackupRunner::on_users(Run& run, const Users& users) {
   const auto& order = *run.order;
   if (order.run.stage == BackupStage::switching)
     return users.empty() ? ask(run, Step::look) : ask_later(run, Step::find_users, kUsersPollInterval);
-  if (order.run.stage == BackupStage::feeding) return feed_when_ready(run, users);
+  if (order.run.stage == BackupStage::feeding)
+    return run.holding ? quiesce(run, users) : feed_when_ready(run, users);
   if (order.policy().command.empty()) return quiesce(run, users);
   const auto user = command_task(users, order.policy());
   if (!user.ok()) return fail(run, user.error().detail);
@@ -202,7 +203,7 @@ void BackupRunner::on_users(Run& run, const Users& users) {
 // A task that cannot be paused is stopped. The freezer of cgroups v1 misses a process that is just calling
 // vfork(), until it is told again.
 void BackupRunner::quiesce(Run& run, const Users& users) {
-  const bool pauses = run.can_pause && run.order->policy().quiesce == model::Quiesce::pause;
+  const bool pauses = run.can_pause && run.order->policy().quiesce != model::Quiesce::stop;
   Work work;
   bool quiet = true;
   for (const auto& user : users) {
@@ -220,7 +221,25 @@ void BackupRunner::quiesce(Run& run, const Users& users) {
   }
   if (!quiet) return ask_later(run, Step::find_users, kStoppedPollInterval);
   if (std::exchange(run.disturbed, false)) return ask(run, Step::find_users);  // `users` may be outdated
-  ask(run, Step::touch, {.since = run.synced});
+  if (run.order->run.stage != BackupStage::feeding) return ask(run, Step::touch, {.since = run.synced});
+  // The task is closed to its clients until the dump is loaded, so a large volume may take its time.
+  limits_.erase(run.order->run.id);
+  ask(run, Step::keep);
+}
+
+void BackupRunner::hold(Run& run) {
+  run.holding = true;
+  run.progressed = now_.at;
+  limits_.set(run.order->run.id, now_.at + limits::kQuiescedTimeMax);
+  ask(run, Step::hold);
+}
+
+void BackupRunner::on_kept(Run& run, std::string path) {
+  if (run.disturbed) return hold(run);  // a writer has started during the copy
+  run.kept = std::move(path);
+  release(run);
+  limits_.set(run.order->run.id, now_.at + limits::kRestoreTaskWaitMax);
+  ask(run, Step::find_users);
 }
 
 void BackupRunner::feed_when_ready(Run& run, const Users& users) {
@@ -228,6 +247,9 @@ void BackupRunner::feed_when_ready(Run& run, const Users& users) {
   if (!user.ok() && user.error().code != Errc::not_found) return fail(run, user.error().detail);
   if (!user.ok() || !is_ready_for_dump(*user, now_.wall))
     return ask_later(run, Step::find_users, kFeedPollInterval);
+  // The copy comes this late so that it has the last writes. A restore elsewhere has begun with an empty
+  // directory.
+  if (run.kept.empty() && !run.order->run.elsewhere()) return hold(run);
   limits_.erase(run.order->run.id);
   run.touched = true;
   ask(run, Step::feed, {.tasks = {user->task}});
@@ -236,11 +258,7 @@ void BackupRunner::feed_when_ready(Run& run, const Users& users) {
 void BackupRunner::on_pass(Run& run, Step step, const Snapshots& made) {
   if (!made.empty()) run.parent = made.front().id;
   run.progressed = now_.at;
-  if (step == Step::first_pass) {
-    run.holding = true;
-    limits_.set(run.order->run.id, now_.at + limits::kQuiescedTimeMax);
-    return ask(run, Step::hold);
-  }
+  if (step == Step::first_pass) return hold(run);
   if (made.empty()) return fail(run, "restic has not named the new snapshot");
   // A writer has started during the hold, because its start had already passed the launch gate when the hold
   // began. Quiesce it, and repeat the last pass.
@@ -255,7 +273,8 @@ void BackupRunner::on_workplace(Run& run, Workplace workplace) {
   const auto& ordered = run.order->run;
   run.touched = workplace.state == used;
   if (ordered.stage == BackupStage::feeding) {
-    if (workplace.state != fetched) return fail(run, "the agent was restarted while restore_command ran");
+    run.touched = workplace.state != fetched;
+    if (run.touched) return fail(run, "the agent was restarted while restore_command ran");
     limits_.set(ordered.id, now_.at + limits::kRestoreTaskWaitMax);
     return ask(run, Step::find_users);
   }
@@ -323,8 +342,10 @@ void BackupRunner::on_step(Run& run, Step step, const Replied& reply) {
       const auto done = reply.as<Switched>().value();
       return report(run, {.host_path = done.host_path, .replaced = done.replaced});
     }
+    case Step::keep:
+      return on_kept(run, reply.as<Switched>().value().replaced);
     case Step::feed:
-      return report(run, {});
+      return report(run, {.replaced = run.kept});
   }
 }
 
@@ -346,6 +367,8 @@ void BackupRunner::on_step_failed(Run& run, Step step, const Error& error) {
                 "new one with `" +
                     model::volume_command("backup -take-over", run.order->volume.ns, run.order->volume.id) +
                     "`: " + error.detail);
+  if (step == Step::keep)
+    return fail(run, "the dump was not loaded, because the present data cannot be kept: " + error.detail);
   if (step == Step::snapshot) return save_in_place(run);
   if (step == Step::pause) {
     run.can_pause = false;

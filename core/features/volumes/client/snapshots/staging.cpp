@@ -119,4 +119,14 @@ model::TrashEntry staged_entry(const Source& source, const model::CopyTarget& ta
           .copy_of = source.volume.name};
 }
 
+// An agent that was restarted makes another entry, since tasks may have written meanwhile.
+model::TrashEntry overwritten_entry(const model::DynamicHostVolume& volume, const std::string& run,
+                                    WallTime now) {
+  auto entry = staged_entry({volume, {now}}, {}, volume.node, run + " " + std::to_string(now.ns), now);
+  entry.reason = model::TrashReason::replaced;
+  entry.expires = {};
+  entry.copy_of.clear();
+  return entry;
+}
+
 }  // namespace core::client::snapshots

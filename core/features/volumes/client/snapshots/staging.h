@@ -69,5 +69,8 @@ std::string staged_id(const model::DynamicHostVolume& source, const std::string&
 // The same attempt gives the same entry.
 model::TrashEntry staged_entry(const Source& source, const model::CopyTarget& target, const NodeId& node,
                                const std::string& attempt, WallTime now);
+// The entry for a copy of the volume as it is now, before the restore `run` loads a dump over it.
+model::TrashEntry overwritten_entry(const model::DynamicHostVolume& volume, const std::string& run,
+                                    WallTime now);
 
 }  // namespace core::client::snapshots

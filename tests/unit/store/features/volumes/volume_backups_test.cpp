@@ -7,6 +7,7 @@
 
 #include "core/features/volumes/backups/problems.h"
 #include "core/features/volumes/backups/schedule.h"
+#include "core/features/volumes/backups/step.h"
 #include "core/features/volumes/backups/volume_backup_api.h"
 #include "core/features/volumes/client/backups/restic.h"
 #include "core/features/volumes/client/backups/runner.h"
@@ -141,6 +142,7 @@ struct BackupNode {
   steps::Snapshots listed{{.id = "12345678"}};
   std::vector<std::string> forgotten;
   steps::Repository repository{true};
+  steps::Workplace workplace;
   bool released = false, stalls = false, pooled = false;
   int pauses_needed = 1;
   Instant now;
@@ -154,7 +156,8 @@ struct BackupNode {
     if (step == stop) user.running = false;
     if (step == probe) return steps::Response(repository);
     if (step == find_users) return steps::Response(steps::Users{user});
-    if (step == look) return steps::Response(steps::Workplace{});
+    if (step == look) return steps::Response(workplace);
+    if (step == keep) return steps::Response(steps::Switched{"", "/trash/entry"});
     if (step == list) return steps::Response(listed);
     if (step == first_pass || step == last_pass || step == dump)
       return steps::Response(steps::Snapshots{{.id = "12345678"}});
@@ -370,6 +373,36 @@ TEST_CASE("a dump counts only if its command has succeeded", "[backups]") {
   CHECK_FALSE(node.took({steps::Step::hold}));
   CHECK(report.error.empty() == !node.failing);
   CHECK(report.snapshots.empty() == node.failing.has_value());
+}
+
+TEST_CASE("a dump is fed only when the trash has the present data", "[backups]") {
+  using enum steps::Step;
+  BackupNode node;
+  node.order.run.stage = BackupStage::feeding;
+  node.order.volume.backup->quiesce = GENERATE(Quiesce::pause, Quiesce::none);
+  node.workplace.state = steps::Workplace::State::fetched;
+  node.user.checks = steps::User::Checks::passing;
+  node.failing = GENERATE(std::optional<steps::Step>(), keep, feed);
+  const auto report = node.work();
+  CHECK(node.took({hold, pause, keep}));
+  CHECK(node.released);
+  CHECK(node.took({feed}) == (node.failing != keep));
+  CHECK(node.took({keep, feed}) == (node.failing != keep));
+  CHECK(report.replaced == (node.failing == keep ? "" : "/trash/entry"));
+  CHECK(report.touched == (node.failing == feed));
+}
+
+TEST_CASE("a dump that was not fed leaves the backups going on", "[backups]") {
+  BackupScene s(kLevel7);
+  auto setting = s.setting();
+  auto step = server::BackupStep::of(setting, "default", s.volume().id).value();
+  step.begin(test::uuid(77), BackupStage::fetching, s.volume().node, false);
+  step.begin_feeding();
+  s.write(std::move(step).take());
+  const bool touched = GENERATE(false, true);
+  s.report({.error = "it fails", .replaced = touched ? "/trash/entry" : "", .touched = touched});
+  CHECK(s.all().incomplete == touched);
+  CHECK(s.all().outcomes.back().replaced.ends_with(":/trash/entry") == touched);
 }
 
 TEST_CASE("what failed backups have left is removed before the next one", "[backups]") {
