@@ -28,7 +28,7 @@ class MemoryVolumeDisk : public core::client::volumes::Disk {
   std::map<std::string, Trashed> trashed;
   std::map<std::string, std::string> baselines;
   std::set<std::string> pooled;  // the ids of the directories in the Btrfs pool
-  unsigned free = 100;
+  std::uint64_t missing = 0;     // each entry of the trash takes 1 GiB
   // Asked before each change. A change that fails leaves the disk as a crash at that point does.
   std::function<bool()> fails = [] { return false; };
   std::function<void(const Data&)> on_erased = [](const Data&) {};
@@ -74,7 +74,10 @@ class MemoryVolumeDisk : public core::client::volumes::Disk {
       directories[volume.id] = trashed.extract(entry).mapped().data;
     });
   }
-  unsigned free_percent() override { return free; }
+  std::uint64_t missing_bytes() override { return missing; }
+  std::uint64_t freed_by(const core::model::TrashEntry& entry) override {
+    return trashed.at(entry.id).pooled ? 0 : core::limits::kGiB;
+  }
   // A number is also the time of its write.
   core::Result<core::client::volumes::ScannedTree> scan(const Volume& volume) override {
     if (!directories.contains(volume.id)) return core::Error{core::Errc::not_found, "the directory is gone"};

@@ -75,7 +75,8 @@ class MemorySnapshots : public core::client::snapshots::Store {
  public:
   std::map<std::string, core::client::snapshots::Series> series;  // by the volume's id
   std::map<std::pair<std::string, core::WallTime>, MemoryVolumeDisk::Data> data;
-  bool is_short = false;
+  core::client::snapshots::Space room{100 * core::limits::kGiB, 50 * core::limits::kGiB};
+  std::map<std::string, std::uint64_t> bytes;  // that each snapshot of a volume has to itself
 
   MemorySnapshots(MemoryVolumeDisk& disk, MemoryPool& pool) : disk_(disk), pool_(pool) {}
 
@@ -102,7 +103,13 @@ class MemorySnapshots : public core::client::snapshots::Store {
     if (series.at(id).snapshots.empty()) series.erase(id);
     return core::ok_status();
   }
-  bool is_short_of_space() override { return is_short; }
+  core::Result<core::client::snapshots::Space> space() override { return room; }
+  core::Result<std::vector<std::uint64_t>> freed_by(
+      const std::vector<core::client::snapshots::SnapshotName>& snapshots) override {
+    std::vector<std::uint64_t> out(snapshots.size());
+    std::ranges::transform(snapshots, out.begin(), [&](const auto& one) { return bytes[one.volume_id]; });
+    return out;
+  }
 
  private:
   MemoryVolumeDisk& disk_;

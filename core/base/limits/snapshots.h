@@ -18,6 +18,8 @@ inline constexpr size_t kDeploymentSnapshotsMax = 20;
 inline constexpr Duration kDeploymentSnapshotWait = 1min;
 /// Free space below which snapshots give way | {}, or a tenth of the disk if that is less
 inline constexpr size_t kSnapshotsFreeBytesMin = 10 * kGiB;
+/// Free space within the pool's image file above which they do not
+inline constexpr size_t kSnapshotsImageFreeBytesMin = 1 * kGiB;
 /// Size of a node's report of its snapshots | {}; a node with more reports only the oldest and the newest of
 /// each volume
 inline constexpr size_t kInventoryBytesMax = 256 * kKiB;

@@ -38,7 +38,7 @@ void offer_disk(Machine& machine) {
 Machine::Machine(Fleet& in, std::string called, core::model::Node as)
     : fleet(in), name(std::move(called)), node(std::move(as)), processes(in.world) {
   processes.calm();
-  volumes.free = in.world.rng().chance(300) ? 1 : 100;
+  volumes.missing = in.world.rng().chance(300) ? core::limits::kGiB : 0;
   volumes.fails = [this] { return fleet.troubled && fleet.world.rng().chance(20); };
   volumes.on_erased = [this](const Store& data) { fleet.volumes.on_erased(*this, data); };
 }

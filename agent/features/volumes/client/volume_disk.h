@@ -48,7 +48,8 @@ class VolumeDisk : public core::client::volumes::Disk {
   // volume_trash.cpp
   core::Result<std::vector<core::model::TrashEntry>> trash() override;
   core::Status take_from_trash(const std::string& entry, const DynamicHostVolume& volume) override;
-  unsigned free_percent() override;
+  std::uint64_t missing_bytes() override;
+  std::uint64_t freed_by(const core::model::TrashEntry& entry) override;
   // Makes an entry of what `fill` writes into an open directory. One other thread may call this at any time.
   core::Status add_to_trash(core::model::TrashEntry entry,
                             const std::function<core::Status(int)>& fill) const;

@@ -145,10 +145,16 @@ core::Status VolumeDisk::erase_volume(const DynamicHostVolume& volume) {
   return core::ok_status();
 }
 
-unsigned VolumeDisk::free_percent() {
+std::uint64_t VolumeDisk::missing_bytes() {
   struct statvfs disk {};
-  if (::statvfs(volumes_.c_str(), &disk) != 0 || disk.f_blocks == 0) return 100;
-  return static_cast<unsigned>(disk.f_bavail * 100 / disk.f_blocks);
+  if (::statvfs(volumes_.c_str(), &disk) != 0) return 0;
+  const auto wanted = std::uint64_t{disk.f_blocks} * core::limits::kTrashFreePercentMin / 100;
+  return wanted > disk.f_bavail ? (wanted - disk.f_bavail) * disk.f_frsize : 0;
+}
+
+// An image file never shrinks, and in a subvolume the snapshots share the entry's data.
+std::uint64_t VolumeDisk::freed_by(const core::model::TrashEntry& entry) {
+  return pool::target_of(hidden_ + "/trash", entry.id) ? 0 : entry.bytes;
 }
 
 }  // namespace agent::client

@@ -61,7 +61,10 @@ class Disk {
   virtual Result<Made> make(const model::DynamicHostVolume& volume) = 0;
   virtual Result<std::vector<model::TrashEntry>> trash() = 0;
   virtual Status take_from_trash(const std::string& entry, const model::DynamicHostVolume& volume) = 0;
-  virtual unsigned free_percent() = 0;
+  // The bytes that the disk lacks to have limits::kTrashFreePercentMin free.
+  virtual std::uint64_t missing_bytes() = 0;
+  // What erasing the entry gives back to the disk. Nothing, if its data is in the Btrfs pool.
+  virtual std::uint64_t freed_by(const model::TrashEntry& entry) = 0;
 
   // For unwritten.h, and also from a second thread. A large tree is an error. A baseline is empty if there is
   // none, and is removed with the mark.

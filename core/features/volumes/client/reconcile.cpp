@@ -64,6 +64,9 @@ class Reconciler {
     if (const auto tidied = Trash(disk_, own_now_).tidy(orders_); !tidied.ok())
       out_.errors.push_back("the trash: " + tidied.error().detail);
     TRY(out_.copies.trash, disk_.trash());
+    out_.may_evict =
+        disk_.missing_bytes() > 0 &&
+        std::ranges::count(out_.copies.trash, model::TrashReason::moved, &model::TrashEntry::reason) > 0;
     finish_report();
     return std::move(out_);
   }

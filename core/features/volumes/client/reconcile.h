@@ -35,6 +35,7 @@ struct Passed {
   std::map<std::string, std::string> at_rest = {};  // paths for the last pass, by "MOVE.VOLUME"
   Names superseded = {};                            // their tasks must stop
   bool awaits_tasks = false;
+  bool may_evict = false;  // the disk is short, and Trash::tidy() needs recent orders to make room
   std::vector<std::string> errors = {};  // of operations that a later pass retries
 };
 

@@ -133,7 +133,7 @@ void Syncer::on_passed(Result<Passed> passed) {
   const auto& copies = passed->copies;
   const bool has_strays = std::ranges::any_of(copies.copies, &model::VolumeMark::has_writes);
   if (has_strays || !copies.trash.empty())
-    channel_.fetch_by(now_ + (has_strays ? kStrayFetchInterval : kTrashFetchInterval));
+    channel_.fetch_by(now_ + (has_strays || passed->may_evict ? kStrayFetchInterval : kTrashFetchInterval));
   // The copies come first, so that a volume is in the trash when its deletion has ended.
   const bool matters = !orders_->reported.empty() || !copies.copies.empty() || !copies.trash.empty() ||
                        (passed->has_marks && orders_->epoch != Index{});

@@ -67,6 +67,20 @@ std::string volume_for(const ListedTrash& entry, const model::StateView& view) {
   return out;
 }
 
+// A node reports the copy of one of its volumes only if something is wrong with it.
+bool is_redundant(const model::TrashEntry& entry, const NodeId& holder, const model::StateView& view) {
+  const auto* volume = view.get<model::DynamicHostVolume>(entry.volume.ns + "/" + entry.volume.id);
+  if (entry.reason != model::TrashReason::moved || volume == nullptr || volume->node == holder ||
+      volume->state != model::DynamicHostVolumeState::ready || volume->is_held())
+    return false;
+  const auto node = view.node(volume->node);
+  const auto* report = view.get<model::NodeCopies>(volume->node.text);
+  return node && !node->away() && node->host_volumes.contains(volume->name) &&
+         (report == nullptr || std::ranges::none_of(report->copies, [&](const model::VolumeMark& copy) {
+            return copy.volume.id == volume->id;
+          }));
+}
+
 }  // namespace
 
 void add_copy_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out) {
@@ -84,6 +98,8 @@ void add_copy_orders(const model::StateView& view, const NodeId& node, model::No
   if (report == nullptr) return;
   out.reported = report->digest;
   out.erasing = report->erasing;
+  for (const auto& entry : report->trash)
+    if (is_redundant(entry, node, view)) out.redundant.push_back(entry.id);
   for (const auto& mark : report->copies) {
     const auto* volume = view.get<model::DynamicHostVolume>(mark.volume.ns + "/" + mark.volume.id);
     if (volume != nullptr && volume->node != node && mark.has_writes())

@@ -53,6 +53,8 @@ struct NodeOrders {
   std::vector<VolumeDeployment> deployments = {};  // of its volumes
   std::vector<JobKey> awaiting = {};      // the jobs whose new tasks wait for such a snapshot, on any node
   std::vector<std::string> deleted = {};  // the volumes of its inventory that are gone, also from the trash
+  // From kLevel7 on: the sources of moves in its trash whose volumes are sound, on other nodes that are up.
+  std::vector<std::string> redundant = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Stamp", &NodeOrders::stamp);
@@ -73,6 +75,7 @@ struct NodeOrders {
     visit("Deployments", &NodeOrders::deployments);
     visit("Awaiting", &NodeOrders::awaiting);
     visit("Deleted", &NodeOrders::deleted);
+    visit("Redundant", &NodeOrders::redundant);
   }
 
   // Null if it is not listed.

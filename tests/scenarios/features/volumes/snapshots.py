@@ -138,8 +138,16 @@ def kinds(results: Results) -> None:
     fails(results, api, 'has no copy of', 'volume', 'restore', 'rows', '-at', '24h')
     fails(results, api, 'already', 'volume', 'restore', 'rows', '-into', 'from-trash')
 
+    host.shell(f'head -c 140M /dev/zero >{folder(api, "rows")}/large')
+    next_moment(first)
+    (folder(api, 'rows') / 'large').unlink()
+    next_moment(first)
+    next_moment(first)
+    newest = snapshots_on(first)[-1]
     host.shell(f'cat /dev/zero >{standby.disk_of(first.name)}/filler || cat /dev/zero >{folder(api, "rows")}/filler || true')
     host.until('a problem says that snapshots give way', lambda: 'snapshots_missing' in [one['Cause'] for one in api.get('/v1/problems')])
+    host.until('those that take space are erased', lambda: not list(standby.disk_of(first.name).glob('.pool/snapshots/*/*/*/large')))
+    results.check(newest in snapshots_on(first), 'a snapshot that takes no space was erased')
 
 
 def project(release: int) -> str:

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/volumes/client/pool/btrfs.h"
 
+#include <endian.h>
 #include <fcntl.h>
 #include <linux/btrfs.h>
+#include <linux/btrfs_tree.h>
 #include <linux/magic.h>
 #include <poll.h>
 #include <sys/ioctl.h>
@@ -11,6 +13,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstring>
 
 #include "agent/client/executor/attended.h"
 #include "agent/client/networks/program.h"
@@ -90,6 +93,43 @@ core::Status remove_snapshots(int parent, const std::string& name) {
     for (const auto& inside : paths::list(folder->number()))
       (void)control_entry(folder->number(), BTRFS_IOC_SNAP_DESTROY, inside, "delete");
   return paths::remove_tree(parent, name);
+}
+
+// The search goes through a range of keys, so it also returns the items of other types between its ends.
+core::Result<std::uint64_t> add_extents(int subvolume, std::unordered_set<std::uint64_t>& seen) {
+  // The layout of an item for an extent. Older headers of Linux do not declare it.
+  constexpr std::size_t kTypeAt = 20, kAddressAt = 21, kBytesAt = 29, kItemBytes = 53;
+  constexpr char kInline = 0;
+  const auto number_at = [](const char* place) {
+    std::uint64_t number = 0;
+    std::memcpy(&number, place, sizeof number);
+    return le64toh(number);
+  };
+  TRY(const auto open, paths::open_found_directory(subvolume, "a snapshot"));
+  btrfs_ioctl_search_args search{};
+  auto& key = search.key;
+  key.max_objectid = BTRFS_LAST_FREE_OBJECTID;
+  key.max_type = UINT8_MAX;
+  key.max_offset = key.max_transid = UINT64_MAX;
+  std::uint64_t bytes = 0;
+  for (;;) {
+    key.nr_items = UINT32_MAX;
+    if (::ioctl(open.number(), BTRFS_IOC_TREE_SEARCH, &search) != 0)
+      return posix::failure("measure a snapshot");
+    if (key.nr_items == 0) return bytes;
+    btrfs_ioctl_search_header header{};
+    const char* item = search.buf;
+    for (std::uint32_t i = 0; i < key.nr_items; ++i, item += header.len) {
+      std::memcpy(&header, item, sizeof header);
+      item += sizeof header;
+      if (header.type == BTRFS_EXTENT_DATA_KEY && header.len >= kItemBytes && item[kTypeAt] != kInline &&
+          seen.insert(number_at(item + kAddressAt)).second)
+        bytes += number_at(item + kBytesAt);
+    }
+    key.min_objectid = header.objectid;
+    key.min_offset = header.offset + 1;
+    key.min_type = header.type + (key.min_offset == 0 ? 1 : 0);
+  }
 }
 
 core::Result<std::unique_ptr<Stream>> Stream::start(std::vector<std::string> arguments, bool receives) {

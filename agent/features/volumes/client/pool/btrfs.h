@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "agent/client/paths/beneath.h"
@@ -25,6 +26,9 @@ core::Status make_snapshot(int source, int parent, const std::string& name, bool
 core::Status check_received(int subvolume);
 // A subvolume, or a folder with subvolumes and anything else. No error if there is none.
 core::Status remove_snapshots(int parent, const std::string& name);
+// Adds the addresses of the subvolume's data on the disk to `seen`, and returns the bytes of those that are
+// new.
+core::Result<std::uint64_t> add_extents(int subvolume, std::unordered_set<std::uint64_t>& seen);
 
 // A running `btrfs send` or `btrfs receive`. Its destruction ends the process.
 class Stream {

@@ -125,6 +125,8 @@ bool has_pool(const std::string& volumes) {
   return paths::find({volumes, kImage}).ok() || paths::find({volumes, kPoolFolder}).ok();
 }
 
+bool has_image_file(int volumes) { return paths::find(volumes, kImage).ok(); }
+
 core::Result<paths::Descriptor> open_pool(const std::string& volumes, bool create) {
   if (!create && !has_pool(volumes)) return core::Error{core::Errc::not_found, "this node has no Btrfs pool"};
   if (const auto [above, rest] = nearest_folder(volumes); rest != ".")

@@ -14,6 +14,8 @@ namespace agent::client::pool {
 // Why this node can have no pool.
 core::Status check_support(const std::string& volumes);
 bool has_pool(const std::string& volumes);
+// Otherwise the pool is a subvolume, and shares the free space of its disk.
+bool has_image_file(int volumes);
 // Mounts the pool if need be. With `create` it makes one.
 core::Result<paths::Descriptor> open_pool(const std::string& volumes, bool create);
 // Makes room for `more` bytes and some to spare, as far as the disk allows. False if there is no

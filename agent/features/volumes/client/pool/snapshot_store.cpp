@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <map>
 
-#include "agent/client/paths/mounts.h"
+#include "agent/client/posix.h"
 #include "agent/features/volumes/client/pool/btrfs.h"
 #include "agent/features/volumes/client/pool/mount.h"
 #include "core/base/text/integer.h"
@@ -45,6 +45,19 @@ std::map<core::WallTime, std::string> snapshots_in(int folder) {
   for (const auto& name : paths::list(folder))
     if (const auto ns = core::parse_integer<std::int64_t>(name.substr(0, name.find('_'))))
       out[core::WallTime{*ns}] = name;
+  return out;
+}
+
+// The paths of the volumes, the trash and the kept snapshots. The other subvolumes are soon replaced.
+std::vector<std::string> lasting_subvolumes(int pool) {
+  auto out = paths::list(pool);
+  std::erase_if(out, [](const std::string& name) { return !name.starts_with(kLivePrefix); });
+  const auto all = paths::find_directory(pool, kSnapshotsFolder);
+  if (!all.ok()) return out;
+  for (const auto& id : paths::list(all->number()))
+    if (const auto folder = paths::find_directory(all->number(), id); folder.ok())
+      for (const auto& [time, name] : snapshots_in(folder->number()))
+        out.push_back(folder_of_series(id) + "/" + name);
   return out;
 }
 
@@ -113,18 +126,43 @@ core::Result<Target> SnapshotStore::target_of_snapshot(const std::string& volume
   return Target{folder_of_series(volume_id) + "/" + name, name.substr(name.find('_') + 1)};
 }
 
-// An image file has free space of its own, and can grow into that of the disk. A subvolume shares the disk's.
-bool SnapshotStore::is_short_of_space() {
-  struct statvfs disk {
-  }, inside{};
-  const auto folder = paths::open_root(pool_.volumes());
-  if (!folder.ok() || ::fstatvfs(folder->number(), &disk) != 0) return false;
-  auto free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
-  const auto pool = paths::find_directory(folder->number(), kPoolFolder);
-  if (pool.ok() && paths::is_mount_point(folder->number(), kPoolFolder) &&
-      ::fstatvfs(pool->number(), &inside) == 0)
-    free += std::uint64_t{inside.f_bavail} * inside.f_frsize;
-  return core::client::snapshots::is_short(free, std::uint64_t{disk.f_blocks} * disk.f_frsize);
+core::Result<core::client::snapshots::Space> SnapshotStore::space() {
+  struct statvfs usage {};
+  TRY(const auto folder, paths::open_root(pool_.volumes()));
+  if (::fstatvfs(folder.number(), &usage) != 0) return posix::failure("statvfs");
+  core::client::snapshots::Space out{std::uint64_t{usage.f_blocks} * usage.f_frsize,
+                                     std::uint64_t{usage.f_bavail} * usage.f_frsize};
+  if (!has_image_file(folder.number())) return out;
+  TRY(const auto pool, open_pool(pool_.volumes(), false));
+  if (::fstatvfs(pool.number(), &usage) != 0) return posix::failure("statvfs");
+  out.image_free = std::uint64_t{usage.f_bavail} * usage.f_frsize;
+  return out;
+}
+
+// An extent is freed with the last subvolume that refers to it. So this goes backwards from those that stay.
+core::Result<std::vector<std::uint64_t>> SnapshotStore::freed_by(
+    const std::vector<core::client::snapshots::SnapshotName>& snapshots) {
+  if (snapshots == measured_) return freed_;
+  TRY(const auto pool, open_pool(pool_.volumes(), false));
+  std::vector<std::string> leaving;
+  for (const auto& one : snapshots) {
+    TRY(auto target, target_of_snapshot(one.volume_id, one.time));
+    leaving.push_back(std::move(target.subvolume));
+  }
+  std::unordered_set<std::uint64_t> seen;
+  const auto add = [&](const std::string& path) -> core::Result<std::uint64_t> {
+    TRY(const auto subvolume, paths::find_directory(pool.number(), path));
+    return add_extents(subvolume.number(), seen);
+  };
+  for (const auto& path : lasting_subvolumes(pool.number()))
+    if (std::ranges::count(leaving, path) == 0) TRY(add(path));
+  std::vector<std::uint64_t> freed(leaving.size());
+  for (auto at = leaving.size(); at > 0; --at) {
+    TRY(freed[at - 1], add(leaving[at - 1]));
+  }
+  measured_ = snapshots;
+  freed_ = freed;
+  return freed;
 }
 
 }  // namespace agent::client::pool

@@ -21,13 +21,18 @@ class SnapshotStore final : public core::client::snapshots::Store {
   core::Status take(const core::model::DynamicHostVolume& volume, core::Index epoch,
                     const core::model::VolumeSnapshot& snapshot, const std::string& pairing) override;
   core::Status erase_snapshot(const std::string& volume_id, core::WallTime time) override;
-  bool is_short_of_space() override;
+  core::Result<core::client::snapshots::Space> space() override;
+  core::Result<std::vector<std::uint64_t>> freed_by(
+      const std::vector<core::client::snapshots::SnapshotName>& snapshots) override;
 
   // Where that snapshot has the volume.
   core::Result<Target> target_of_snapshot(const std::string& volume_id, core::WallTime time) const;
 
  private:
   BtrfsPool& pool_;
+  // The last answer of freed_by(), which reads the metadata of the whole pool. Snapshots do not change.
+  std::vector<core::client::snapshots::SnapshotName> measured_;
+  std::vector<std::uint64_t> freed_;
 };
 
 }  // namespace agent::client::pool

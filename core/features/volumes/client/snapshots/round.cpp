@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
+#include <span>
 
 #include "core/base/limits/snapshots.h"
 #include "core/base/limits/standby.h"
 #include "core/features/volumes/client/snapshots/thinning.h"
+#include "core/features/volumes/client/trash.h"
 
 namespace core::client::snapshots {
 namespace {
@@ -18,7 +21,7 @@ class RoundRunner {
 
   Result<RoundResult> run() && {
     TRY(series_, store_.all_series());
-    short_ = store_.is_short_of_space();
+    if (const auto space = store_.space(); space.ok()) missing_ = missing_bytes(*space);
     for (const auto& listed : orders_.volumes)
       if (listed.volume.snapshots) note(listed.volume, take_own(listed.volume));
     for (const auto& order : orders_.standbys)
@@ -30,6 +33,7 @@ class RoundRunner {
       for (const auto time : to_erase(series))
         note(series.volume, store_.erase_snapshot(series.volume.id, time));
     TRY(series_, store_.all_series());
+    if (missing_ > 0 && round_.may_give_way) TRY(give_way());
     for (auto& series : series_) stored(series.volume).snapshots = std::move(series.snapshots);
     for (auto& [id, volume] : stored_) out_.volumes.push_back(std::move(volume));
     return std::move(out_);
@@ -53,8 +57,8 @@ class RoundRunner {
     };
     for (const auto& series : series_)
       if (series.volume.id == volume.id && std::ranges::any_of(series.snapshots, near)) return false;
-    out_.gave_way |= short_;
-    return !short_;
+    out_.was_short |= missing_ > 0;
+    return missing_ == 0;
   }
 
   Status take_own(const model::DynamicHostVolume& volume) {
@@ -90,20 +94,47 @@ class RoundRunner {
     });
   }
 
-  // Btrfs frees the space of a snapshot some time later, so they give way a part at a time. Restored servers
-  // may only have forgotten a volume.
-  std::vector<WallTime> to_erase(const Series& series) {
+  // Restored servers may only have forgotten a volume.
+  std::vector<WallTime> to_erase(const Series& series) const {
     const auto& all = series.snapshots;
-    const bool is_deleted =
-        series.epoch == orders_.epoch && std::ranges::count(orders_.deleted, series.volume.id) > 0;
-    if (!is_deleted && !short_)
-      return surplus(all, series.volume.snapshots.value_or(model::SnapshotPolicy{}).keep,
-                     std::min(now_, round_.servers_now));
-    out_.gave_way |= !is_deleted;
     std::vector<WallTime> out;
-    for (const auto& one : all)
-      if (is_deleted || out.size() <= all.size() / 8) out.push_back(one.time.at);
+    if (series.epoch == orders_.epoch && std::ranges::count(orders_.deleted, series.volume.id) > 0) {
+      for (const auto& one : all) out.push_back(one.time.at);
+      return out;
+    }
+    out = surplus(all, series.volume.snapshots.value_or(model::SnapshotPolicy{}).keep,
+                  std::min(now_, round_.servers_now));
+    if (missing_ > 0) std::erase(out, all.back().time.at);  // no newer one takes its place
     return out;
+  }
+
+  // Oldest first. The newest of each volume stays, and so do those that `job revert -with-data` needs.
+  std::vector<SnapshotName> dispensable() const {
+    std::vector<SnapshotName> out;
+    for (const auto& series : series_)
+      for (const auto& one : series.snapshots)
+        if (!one.before && &one != &series.snapshots.back()) out.push_back({series.volume.id, one.time.at});
+    std::ranges::stable_sort(out, {}, &SnapshotName::time);
+    return out;
+  }
+
+  // Erases the oldest snapshots until they have freed enough. Those of a volume that adds little to it stay.
+  Status give_way() {
+    const auto names = dispensable();
+    if (names.empty()) return ok_status();
+    TRY(const auto freed, store_.freed_by(names));
+    const auto wanted = volumes::bytes_to_free(missing_, std::reduce(freed.begin(), freed.end()));
+    std::map<std::string, std::uint64_t> shares;
+    std::size_t count = 0;
+    for (std::uint64_t sum = 0; sum < wanted; sum += freed.at(count++))
+      shares[names.at(count).volume_id] += freed.at(count);
+    for (const auto& [id, time] : std::span(names).first(count)) {
+      if (shares.at(id) < wanted / shares.size() / 4) continue;
+      TRY(store_.erase_snapshot(id, time));
+      out_.was_short = out_.gave_way = true;
+    }
+    TRY(series_, store_.all_series());
+    return ok_status();
   }
 
   volumes::Disk& disk_;
@@ -112,7 +143,7 @@ class RoundRunner {
   const Round& round_;
   const model::NodeOrders& orders_;
   WallTime now_;
-  bool short_ = false;
+  std::uint64_t missing_ = 0;
   std::vector<Series> series_;
   std::map<std::string, model::StoredVolume> stored_;
   RoundResult out_;
@@ -125,10 +156,16 @@ Result<RoundResult> run_round(volumes::Disk& disk, standby::Pool& pool, Store& s
   return RoundRunner(disk, pool, store, round, now).run();
 }
 
-bool is_short(std::uint64_t free, std::uint64_t disk_size) {
+std::uint64_t missing_bytes(const Space& space) {
   // They must give way before the pool refuses a snapshot.
   constexpr std::uint64_t kFloor = 2 * limits::kPoolFreeBytesMin + limits::kPoolDiskFreeBytesMin;
-  return free < std::clamp<std::uint64_t>(disk_size / 10, kFloor, limits::kSnapshotsFreeBytesMin);
+  const auto below = [](std::uint64_t wanted, std::uint64_t free) { return wanted - std::min(wanted, free); };
+  const auto missing =
+      below(std::clamp<std::uint64_t>(space.disk_size / 10, kFloor, limits::kSnapshotsFreeBytesMin),
+            space.disk_free + space.image_free.value_or(0));
+  // An image file never shrinks, so what snapshots free is of use only to the pool itself.
+  return space.image_free ? std::min(missing, below(limits::kSnapshotsImageFreeBytesMin, *space.image_free))
+                          : missing;
 }
 
 }  // namespace core::client::snapshots

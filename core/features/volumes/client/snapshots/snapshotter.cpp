@@ -10,6 +10,8 @@ namespace {
 
 constexpr Duration kIdleRoundInterval = 5min, kInventoryInterval = 1min, kInventoryRetryDelay = 1s;
 constexpr Duration kFirstMeasureDelay = 1min, kMeasureInterval = 10min, kGivingWayShownFor = 10min;
+// Btrfs frees the space of a snapshot some time after it is erased.
+constexpr Duration kSpaceFreedWithin = 1min;
 // Measuring takes at most this part of the time.
 constexpr int kMeasureDutyCycle = 200;
 // A later snapshot might end after the new version's tasks have stopped waiting for it.
@@ -126,7 +128,8 @@ void Snapshotter::begin_round() {
     return servers_now - one.since.at > kDeploymentTakenWithin;
   });
   round_began_ = now_.at;
-  waits_.call(Work::round, Round{self_, orders_, std::move(timely), servers_now});
+  waits_.call(Work::round, Round{self_, orders_, std::move(timely), servers_now,
+                                 !gave_way_ || now_.at - *gave_way_ >= kSpaceFreedWithin});
 }
 
 // A deployment gets one attempt, since its tasks start as soon as that is reported.
@@ -134,6 +137,7 @@ void Snapshotter::on_round(const Result<RoundResult>& result) {
   for (auto& one : std::exchange(following_, {})) followed_.push_back(std::move(one));
   if (result.ok()) {
     found_ = result->volumes;
+    if (result->was_short) was_short_ = now_.at;
     if (result->gave_way) gave_way_ = now_.at;
   } else {
     found_ = found_.value_or(std::vector<model::StoredVolume>());
@@ -179,8 +183,9 @@ model::NodeInventory Snapshotter::inventory() const {
   for (const auto& one : followed_)
     if (const auto* volume = orders_->volume(one.volume)) stored(*volume).followed.push_back(one.mark);
   const auto note_space = [&](const model::DynamicHostVolume& volume) {
-    if (volume.snapshots && gave_way_ && now_.at - *gave_way_ < kGivingWayShownFor)
-      stored(volume).fault = "the disk is almost full, so the oldest snapshots give way, and none is taken";
+    if (volume.snapshots && was_short_ && now_.at - *was_short_ < kGivingWayShownFor)
+      stored(volume).fault =
+          "the disk is almost full, so no snapshot is taken, and old ones that take space give way";
   };
   for (const auto& listed : orders_->volumes) note_space(listed.volume);
   for (const auto& order : orders_->standbys) std::ranges::for_each(order.volumes, note_space);

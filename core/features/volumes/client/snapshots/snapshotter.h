@@ -74,7 +74,7 @@ class Snapshotter {
   Instant ordered_at_, round_began_, measure_began_, reported_at_;
   std::optional<std::vector<model::StoredVolume>> found_;  // by the last round
   std::vector<model::VolumeDeployment> following_, followed_;
-  std::optional<Instant> gave_way_;
+  std::optional<Instant> was_short_, gave_way_;
   Strays strays_;
   std::map<std::string, Size> sizes_;  // by the volume's id
   std::string measuring_;

@@ -119,8 +119,15 @@ TEST_CASE("the trash keeps data by the reason for which it is there", "[client][
   }
   SECTION("only the node's clock says so") { node.orders.time = {std::exchange(node.now, node.now + 1000h)}; }
   SECTION("the disk is short") {
-    node.disk.free = 1;
-    kept = reason != TrashReason::moved;
+    auto& trashed = node.disk.trashed.begin()->second;
+    node.disk.missing = limits::kGiB;
+    node.orders.time = {node.now};
+    node.orders.redundant = {trashed.entry.id};
+    SECTION("and the entry makes room") { kept = false; }
+    SECTION("by far more than the entry takes") { node.disk.missing = 9 * limits::kGiB; }
+    SECTION("but the entry is in the pool") { trashed.pooled = true; }
+    SECTION("but it may be the volume's newest copy") { node.orders.redundant.clear(); }
+    SECTION("but the servers were last heard long ago") { node.orders.time = {node.now + -1h}; }
   }
   SECTION("an operator empties it") {
     node.orders.erasing = {node.disk.trashed.begin()->first};

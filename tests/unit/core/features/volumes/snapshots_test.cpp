@@ -105,11 +105,41 @@ TEST_CASE("on a full disk the oldest snapshots give way, and that is reported at
   SnapshottingNode node;
   node.pass(125s);
   const auto before = node.snapshots();
-  node.store.is_short = true;
-  node.pass(10s);
-  CHECK(node.snapshots().front().time.at > before.front().time.at);
+  node.store.room.disk_free = 8 * limits::kGiB;
+  node.store.bytes[node.volume.id] = limits::kGiB;
+  node.pass(30s);
+  CHECK(node.snapshots().front().time.at == before.at(2).time.at);
   CHECK(node.snapshots().back().time.at == before.back().time.at);
   CHECK_THAT(node.reports.back().volumes.at(0).fault, Catch::Contains("almost full"));
+}
+
+TEST_CASE("snapshots stay on a full disk if erasing them would not help", "[volumes][snapshots]") {
+  SnapshottingNode node;
+  node.pass(1min);
+  const auto oldest = node.snapshots().front().time.at;
+  node.store.room.disk_free = limits::kGiB;
+  SECTION("they take little space") { node.store.bytes[node.volume.id] = GENERATE(0, 100) * limits::kMiB; }
+  SECTION("their image file has room, and gives none back") {
+    node.store.bytes[node.volume.id] = limits::kGiB;
+    node.store.room.image_free = 4 * limits::kGiB;
+  }
+  node.pass(3min);
+  CHECK(node.snapshots().front().time.at == oldest);
+}
+
+TEST_CASE("the newest snapshot and those before deployments never give way", "[volumes][snapshots]") {
+  SnapshottingNode node;
+  node.pass(1min);
+  node.store.series.at(node.volume.id).snapshots.at(1).before.emplace();
+  const auto before = node.snapshots();
+  node.store.room.disk_free = 0;
+  node.store.bytes[node.volume.id] = limits::kGiB;
+  node.pass(5min);
+  REQUIRE(node.snapshots().size() == 2);
+  CHECK(node.snapshots().front().before);
+  node.pass(10min);
+  REQUIRE(node.snapshots().size() == 1);
+  CHECK(node.snapshots().back().time.at == before.back().time.at);
 }
 
 TEST_CASE("the snapshots of a deleted volume are erased, unless the servers were restored",

@@ -187,6 +187,22 @@ TEST_CASE("the leader keeps the volumes of a dead node on any doubt", "[volumes]
   CHECK(s.has("b[0]"));
 }
 
+TEST_CASE("the source of a move may leave the trash early only while the volume's node is up", "[volumes]") {
+  ComposedShop s;
+  s.run();
+  const auto volume = s.volume("a[0]");
+  auto home = *s.fed.view().node(volume.node);
+  home.host_volumes[volume.name] = {volume.name, volume.host_path, false, volume.id};
+  s.fed.done(NodeRegistered{.node = home, .evals = {}});
+  const auto source = s.node(volume.node == s.node(1) ? 2 : 1);
+  const NodeCopies copies{.trash = {{.id = "0123456789", .volume = volume, .reason = TrashReason::moved}},
+                          .digest = "moved"};
+  REQUIRE(s.ask(server::ReportCopies{source, s.fed.view().node(source)->secret_id, copies}) == "");
+  CHECK(server::orders_for(s.fed.view(), source).redundant.size() == 1);
+  s.set_status(volume.node, NodeStatus::down);
+  CHECK(server::orders_for(s.fed.view(), source).redundant.empty());
+}
+
 TEST_CASE("an instance leaves a dead node with unwritten volumes, and a late write is named",
           "[volumes][failover]") {
   ComposedShop s;
