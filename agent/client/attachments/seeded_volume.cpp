@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <climits>
@@ -13,6 +14,7 @@
 #include "agent/client/posix.h"
 #include "core/base/digests/digest.h"
 #include "core/base/digests/digest_stream.h"
+#include "net/http/zip.h"
 
 namespace agent::client {
 namespace {
@@ -21,6 +23,26 @@ using core::model::SeedEntry;
 using core::model::SeedRecord;
 
 constexpr std::size_t kSeededPartBytes = 1 << 20;
+
+// Some images take a folder over only if it has no file that they do not know. So the record is an extended
+// attribute of the volume's directory, compressed with gzip, which travels with each copy of the volume as a
+// file would. A file takes precedence: it has a record that does not fit, or that a node of release 0.6 has
+// written.
+constexpr const char* kSeedRecordAttribute = "user.nomad.seed";
+// The volume may move to ext4, which has one block of 4 KiB for all attributes of a directory.
+constexpr std::size_t kSeedAttributeBytes = 3072;
+constexpr std::size_t kSeedAttributeTextBytes = 64 * kSeedAttributeBytes;  // a longer text is not tried
+
+// Empty if there is none.
+std::string text_of_seed_attribute(int root) {
+  std::string packed(kSeedAttributeBytes, '\0');
+  const auto size =
+      ::getxattr(paths::through(root).c_str(), kSeedRecordAttribute, packed.data(), packed.size());
+  if (size <= 0) return "";
+  packed.resize(static_cast<std::size_t>(size));
+  auto text = net::http::gunzip(packed);
+  return text.ok() ? std::move(*text) : "";
+}
 
 // Parsing takes memory for each value, and a task can replace the record.
 bool is_of_record_size(std::string_view text) {
@@ -75,8 +97,10 @@ void SeededVolume::keep_inodes(const std::set<std::string>& paths) {
 // Without a record, each file that differs is a conflict.
 SeedRecord SeededVolume::record() const {
   const auto bytes = size(core::model::kSeedRecordFile);
-  const auto text =
-      bytes <= core::limits::kSeedRecordBytesMax ? read(core::model::kSeedRecordFile, 0, bytes) : "";
+  const auto text = bytes == 0 ? text_of_seed_attribute(root_)
+                    : bytes <= core::limits::kSeedRecordBytesMax
+                        ? read(core::model::kSeedRecordFile, 0, bytes)
+                        : "";
   if (!is_of_record_size(text)) return {};
   auto stored = core::from_json<SeedRecord>(text, {.bytes = text.size()});
   return stored.ok() ? std::move(*stored) : SeedRecord{};
@@ -126,13 +150,42 @@ core::Bytes SeededVolume::read(const std::string& path, std::uint64_t offset, st
   return file.ok() ? read_part(file->number(), offset, length) : "";
 }
 
-// It belongs to the volume's owner, so that a task's `chown -R` and `tar` do not fail on it.
+// False if the text is too long, or the file system has no such attributes.
+bool SeededVolume::store_in_attribute(const std::string& text) const {
+  if (text.size() > kSeedAttributeTextBytes) return false;
+  const auto packed = net::http::gzip(text);
+  return packed.ok() && packed->size() <= kSeedAttributeBytes &&
+         ::setxattr(paths::through(root_).c_str(), kSeedRecordAttribute, packed->data(), packed->size(), 0) ==
+             0;
+}
+
+// The attribute is made durable first.
+core::Status SeededVolume::remove_record_file() const {
+  TRY(paths::sync_directory(root_, "the volume"));
+  if (::unlinkat(root_, core::model::kSeedRecordFile, 0) == 0)
+    return paths::sync_directory(root_, "the volume");
+  return errno == ENOENT ? core::ok_status()
+                         : posix::failure(std::string("remove ") + core::model::kSeedRecordFile);
+}
+
+core::Status SeededVolume::hide_record() {
+  const auto bytes = size(core::model::kSeedRecordFile);
+  if (bytes == 0 || bytes > kSeedAttributeTextBytes) return core::ok_status();
+  const auto text = read(core::model::kSeedRecordFile, 0, bytes);
+  return text.size() == bytes && store_in_attribute(text) ? remove_record_file() : core::ok_status();
+}
+
+// The file belongs to the volume's owner, so that a task's `chown -R` and `tar` do not fail on it.
 core::Status SeededVolume::store(const SeedRecord& record) {
   auto owner = owner_of(".").value_or(paths::Owner{});
   owner.mode = 0644;
   const auto text = core::to_compact_json(record);
   if (!is_of_record_size(text)) return core::Error{core::Errc::too_large, "too many files seed this volume"};
-  return paths::replace_file(root_, core::model::kSeedRecordFile, text, owner, true);
+  if (store_in_attribute(text)) return remove_record_file();
+  TRY(paths::replace_file(root_, core::model::kSeedRecordFile, text, owner, true));
+  // Otherwise an outdated record would count again when a task removes the file.
+  (void)::removexattr(paths::through(root_).c_str(), kSeedRecordAttribute);
+  return core::ok_status();
 }
 
 core::Status SeededVolume::clear_stage() {

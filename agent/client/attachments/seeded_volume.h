@@ -26,6 +26,9 @@ class SeededVolume final : public core::client::SeedTarget {
   // These files of the seed are overwritten, and not replaced, because running tasks have mounted them.
   void keep_inodes(const std::set<std::string>& paths);
 
+  // Moves a record that is in a file into the attribute, if it fits there. Release 0.6 has stored only files.
+  core::Status hide_record();
+
   bool is_mounted(const std::string& path) const override { return mounted_.contains(path); }
   core::model::SeedRecord record() const override;
   std::string content(const std::string& path) const override;
@@ -50,6 +53,8 @@ class SeededVolume final : public core::client::SeedTarget {
   paths::Owner first_owner(const std::string& path) const;
   core::Status set_time(int folder, const std::string& name, const std::string& path) const;
   core::Status keep_file(const std::string& path, int entry, bool may_link) const;
+  bool store_in_attribute(const std::string& text) const;
+  core::Status remove_record_file() const;
   std::optional<paths::Owner> owner_of(const std::string& path) const;
 
   int root_;

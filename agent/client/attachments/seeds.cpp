@@ -114,6 +114,7 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
   if (place == job.spec.seedable.end())
     return core::invalid("only a writable host volume with a `create` block can be seeded");
   TRY(const auto root, paths::find_directory(place->second));
+  TRY(SeededVolume(root.number()).hide_record());
   if (job.is_done(number)) {
     SeededVolume volume(root.number());
     if (paths::find(root.number(), core::client::kSeedStage).ok()) TRY(core::client::recover_seeding(volume));

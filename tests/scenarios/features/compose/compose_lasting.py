@@ -48,7 +48,7 @@ def folders(engine: str, results: Results) -> None:
     locally('echo owner >data/conf; rm data/gone; echo owner >empty/late')
     done = shop.run('up')
     results.check(done.returncode == 0 and 'app:/data/gone' in done.stderr, f'the removal is not named: {done}')
-    results.equal('the merged files', inside(shop, 'app', 'cat data/rows data/conf state empty/*; ls data'), 'old app owner old app owner app conf rows sub')
+    results.equal('the merged files', inside(shop, 'app', 'cat data/rows data/conf state empty/*; ls -A data'), 'old app owner old app owner app conf rows sub')
 
     version = shop.version()
     locally('echo owner >>data/rows; echo owner >>state')

@@ -112,6 +112,7 @@ def kinds(results: Results) -> None:
 
     def write(text: str) -> None:
         host.shell(f'cd {folder(api, "rows")}/; mkdir -p up; echo {text} | tee up/logo >other; ln -sfn /etc link')
+        os.setxattr(folder(api, 'rows'), 'user.nomad.seed', text.encode())
     write('backup')
     chosen = {'backup': ['-copy', back_up(api, 'rows')]}
     write('snapshot')
@@ -129,6 +130,7 @@ def kinds(results: Results) -> None:
         succeeds(api, 'volume', 'export', 'rows', *flags, '-path', 'up/logo', host.WORK / kind)
         succeeds(api, 'volume', 'restore', 'rows', *flags, '-into', f'from-{kind}')
         results.equal(f'the files from the {kind}', [(host.WORK / kind).read_text(), (folder(api, f'from-{kind}') / 'other').read_text()], [f'{kind}\n'] * 2)
+        results.equal(f'the record of a seeding from the {kind}', os.getxattr(folder(api, f'from-{kind}'), 'user.nomad.seed'), kind.encode())
         fails(results, api, 'has no "up/missing"', 'volume', 'export', 'rows', *flags, '-path', 'up/missing', host.WORK / 'missing')
         fails(results, api, 'has no "link/passwd"', 'volume', 'export', 'rows', *flags, '-path', 'link/passwd', host.WORK / 'missing')
         if kind != 'standby':
