@@ -38,6 +38,7 @@ struct RemoteCommand {
   std::string from;  // the user, for the log
   core::container::ExecChanges changes = {};
   std::optional<std::uint16_t> port = {};  // a connection in place of a command: networks/port_session.h
+  bool has_secrets = false;  // a word ${secret.NAME.ITEM} stands for that secret or attachment of the task
 };
 
 class LocalNode {

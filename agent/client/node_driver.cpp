@@ -278,10 +278,10 @@ core::Result<std::unique_ptr<CommandSession>> NodeDriver::open_inside(const Remo
                       .port = *wanted.port},
                      std::move(outlets));
   }
-  const InsideCommand command{.words = wanted.words,
-                              .env = process_env(placed, wanted.task.task).variables(),
-                              .timeout = {},
-                              .changes = wanted.changes};
+  const auto task_env = process_env(placed, wanted.task.task);
+  TRY(auto words, wanted.has_secrets ? task_env.with_secrets(wanted.words) : wanted.words);
+  const InsideCommand command{
+      .words = std::move(words), .env = task_env.variables(), .timeout = {}, .changes = wanted.changes};
   auto session = it->second->open_inside(command, wanted.terminal, std::move(outlets));
   if (session.ok())
     LOG(log_, info, "running a command in a task", {"alloc_id", wanted.task.alloc},

@@ -195,6 +195,16 @@ void TaskEnv::set(const std::string& name, std::string value) {
     });
 }
 
+Result<std::vector<std::string>> TaskEnv::with_secrets(std::vector<std::string> words) const {
+  for (auto& word : words) {
+    if (!word.starts_with("${secret.") || word.find('}') != word.size() - 1) continue;
+    const auto found = node_.find(word.substr(2, word.size() - 3));
+    if (found == node_.end()) return Error{Errc::not_found, "the task has no value for " + word};
+    word = found->second;
+  }
+  return words;
+}
+
 void TaskEnv::set_default(const std::string& name, std::string value) {
   if (!variables_.contains(name) || inherited_.contains(name)) set(name, std::move(value));
 }

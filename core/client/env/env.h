@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/model/alloc/alloc.h"
 #include "core/model/node/node.h"
@@ -49,6 +50,8 @@ class TaskEnv {
   std::string replace(std::string_view text) const;
   // The same in every string inside a JSON value.
   json::Raw replace(const json::Raw& value) const;
+  // Replaces each word that is a ${secret.NAME.ITEM} and nothing else. Errc::not_found: the task lacks one.
+  Result<std::vector<std::string>> with_secrets(std::vector<std::string> words) const;
   // "$NAME" and "${NAME}" from the variables alone, as the first releases did with arguments.
   std::string replace_shell_style(std::string_view text) const;
 

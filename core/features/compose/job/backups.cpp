@@ -2,11 +2,62 @@
 // Translates `x-backup`, `x-standby` and `x-snapshots`.
 #include <algorithm>
 
+#include "core/base/limits/attachments.h"
 #include "core/features/compose/job/draft.h"
+#include "core/model/settings/cluster_level.h"
 
 namespace core::compose::drafting {
+namespace {
 
-void draft_backup(Draft& draft, const Node& asked, Block& create) {
+// A word of a command of `x-backup`, or its line for the shell.
+struct BackupWord {
+  const Node* node;
+  std::string attachment;  // empty unless it holds the value of a variable
+
+  std::string text() const { return attachment.empty() ? node->text : "${secret." + attachment + ".value}"; }
+};
+
+std::vector<BackupWord> backup_words(const std::string& volume, const Node& command) {
+  std::vector<BackupWord> out;
+  const auto add = [&](const Node& word) {
+    const auto name = plain_name(volume, "_", limits::kAttachmentNameBytesMax / 2) + "-" +
+                      short_digest(volume) + "-" + command.key + "-" + std::to_string(out.size());
+    out.push_back({&word, word.source == Source::file || word.text.empty() ? "" : name});
+  };
+  if (command.children.empty()) add(command);
+  std::ranges::for_each(command.children, add);
+  return out;
+}
+
+}  // namespace
+
+const Node& folder_backup(const Project& project, const std::string& root) {
+  static const Node kNone;
+  for (const auto& service : project.root["services"].children)
+    for (const auto& mount : service["volumes"].children)
+      if (!mount["x-backup"].is_null() && project_path(project, mount) == root) return mount["x-backup"];
+  return kNone;
+}
+
+void attach_backup_values(Draft& draft, Service& service, const std::string& volume, const Node& asked) {
+  if (is_given(asked["task"]) && asked["task"].text != service.name) return;
+  if (!service.backed_volumes.insert(volume).second) return;
+  for (const auto* key : {"command", "restore_command"})
+    for (const auto& [word, name] : backup_words(volume, asked[key])) {
+      if (name.empty()) continue;
+      draft.attach_value(name, *word);
+      service.add("attach", name);
+      const auto level = std::string("attr.") + model::kLevelAttribute;
+      if (std::ranges::count(service.group.needs, level, &Need::attribute) == 0)
+        service.group.needs.push_back(
+            {level, "!=", to_string(kLevel6), &asked[key],
+             "a node of release 0.6 cannot pass the encrypted value of a variable to this command; upgrade "
+             "the "
+             "nodes, or write $$NAME in a line for the shell to use the service's environment"});
+    }
+}
+
+void draft_backup(Draft& draft, const std::string& volume, const Node& asked, Block& create) {
   if (asked.is_null()) return;
   if (!draft.take(asked).is_map())
     return draft.refuse(asked, "must be a map with `to`, and such keys as `every` and `keep`");
@@ -14,19 +65,13 @@ void draft_backup(Draft& draft, const Node& asked, Block& create) {
   for (const auto& member : asked.children) {
     const auto& key = member.key;
     Texts words;
-    for (const auto& word : member.children) words.push_back(word.text);
-    const auto has_variable = [](const Node& text) { return text.source != Source::file; };
-    if (key.ends_with("command") &&
-        (has_variable(member) || std::ranges::any_of(member.children, has_variable)))
-      draft.warn(member,
-                 "the value of a variable becomes part of the job's text; write $$NAME to use the service's "
-                 "environment");
+    for (const auto& word : backup_words(volume, member)) words.push_back(word.text());
     if (key == "every")
       backup.time(key, draft.time(member, 24h));
     else if (key == "keep")
       backup.number(key, member.integer());
     else if (key == "command" || key == "restore_command")
-      backup.text(key, member.text).list(key, words);
+      member.children.empty() ? backup.text(key, words.front()) : backup.list(key, words);
     else if (key == "to" || key == "task" || key == "quiesce" || key == "credentials")
       backup.text(key, member.text);
     else
@@ -75,7 +120,7 @@ void draft_snapshots(Draft& draft, const Node& volume, Block& create) {
 }
 
 void draft_protections(Draft& draft, const Node& volume, Block& create) {
-  draft_backup(draft, volume["x-backup"], create);
+  draft_backup(draft, volume["name"].text, volume["x-backup"], create);
   draft_standby(draft, volume, create);
   draft_snapshots(draft, volume, create);
 }

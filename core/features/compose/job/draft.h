@@ -99,6 +99,7 @@ struct Service {
   std::list<Block> parts;              // the task's blocks after `config`
   std::vector<Block*> checked_blocks;  // the `service` blocks among them that have the health check
   TextMap meta;
+  std::set<std::string> backed_volumes;  // those for which attach_backup_values() is done
   bool may_complete = false, restarts = false, checked = false;
 
   const Node& operator[](std::string_view key) const { return node[key]; }
@@ -155,8 +156,13 @@ void draft_check_times(Draft& draft, Service& service);
 // schedule.cpp: makes the job a periodic one.
 void draft_periodic(const Node& service, Block& job, TextMap& meta);
 // backups.cpp: adds an `x-backup`, which may be null, to the `create` block of a volume.
-void draft_backup(Draft& draft, const Node& asked, Block& create);
-// The same for the `x-standby` and `x-snapshots` of a volume or a mount.
+void draft_backup(Draft& draft, const std::string& volume, const Node& asked, Block& create);
+// The words of its commands that hold the value of a variable are attachments. This gives them to a service
+// that mounts the volume.
+void attach_backup_values(Draft& draft, Service& service, const std::string& volume, const Node& asked);
+// The `x-backup` of the first mount of that project folder that has one.
+const Node& folder_backup(const Project& project, const std::string& root);
+// As draft_backup(), for the `x-standby` and `x-snapshots` of a volume or a mount.
 void draft_standby(Draft& draft, const Node& volume, Block& create);
 void draft_snapshots(Draft& draft, const Node& volume, Block& create);
 // All three, for a volume.

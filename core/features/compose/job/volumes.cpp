@@ -155,9 +155,8 @@ class Mounts {
       declare(name);
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     } else {
-      if (auto* declared = declare(name)) {
-        draft_protections(draft_, volume, create(*declared, "0755"));
-      }
+      if (auto* declared = declare(name)) draft_protections(draft_, volume, create(*declared, "0755"));
+      attach_backup_values(draft_, service_, name, volume["x-backup"]);
       check_backup_task(entry, volume["x-backup"]);
       mount_volume(entry, name, draft_.take(subpath).text, copies);
     }
@@ -346,11 +345,12 @@ class Mounts {
           return !mount[key].is_null() && project_path(draft_.project, mount) == root &&
                  seen.insert(key).second;
         };
-        if (is_first_with("x-backup")) draft_backup(draft_, mount["x-backup"], created);
+        if (is_first_with("x-backup")) draft_backup(draft_, name, mount["x-backup"], created);
         if (is_first_with("x-standby")) draft_standby(draft_, mount, created);
         if (is_first_with("x-snapshots")) draft_snapshots(draft_, mount, created);
       });
     }
+    attach_backup_values(draft_, service_, name, folder_backup(draft_.project, root));
     mount_volume(entry, name, folders_.subpath_of(path, root), false);
   }
 

@@ -169,7 +169,8 @@ def in_container(results: Results, engine: str) -> None:
     api = containers.node(engine, client=f'volume_backup_dirs = ["{PLACE}"]', name='one')
 
     def job(**keys: Any) -> str:
-        return containers.container('writer', 'trap exit TERM; ' + WRITER, task=mount('data'),
+        return containers.container('writer', 'trap exit TERM; ' + WRITER, task=mount('data') + '\nattach "load" {}',
+                                    top='attachment "load" { value = "cat >/data/fed" }',
                                     group=USES.format(name='rows', more=f'create {{\n{block(**keys)}}}'))
     fleet.submit(api, job())
     api.wait('writer', 'running')
@@ -179,7 +180,7 @@ def in_container(results: Results, engine: str) -> None:
     results.equal('the restarts of a container that was paused', restarts(api), [0])
     check_restored_moment(results, api)
 
-    run_writer(api, job(command='cat /data/dump', restore_command='cat >/data/fed'))
+    run_writer(api, job(command='cat /data/dump', restore_command='$${secret.load.value}'))
     host.until('the volume has the new block', lambda: state(api, 'rows')['Policy']['Command'])
     dump = os.urandom(5_000_000)
     (folder(api, 'rows') / 'dump').write_bytes(dump)

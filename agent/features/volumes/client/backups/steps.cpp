@@ -115,7 +115,10 @@ core::Status BackupRole::save_files(core::CallId call, const Work& work, const R
 
 core::Status BackupRole::save_dump(core::CallId call, const Work& work, const Reply& reply) {
   TRY(auto restic, restic_command(work, {}));
-  const RemoteCommand command{work.tasks.at(0), work.order->policy().command, false, "a backup"};
+  const RemoteCommand command{.task = work.tasks.at(0),
+                              .words = work.order->policy().command,
+                              .from = "a backup",
+                              .has_secrets = true};
   TRY(running_[call],
       dump_from_task(
           loop_, *node_, command, std::move(restic), [work, reply](const auto& end, std::uint64_t bytes) {
@@ -219,7 +222,10 @@ core::Status BackupRole::feed(core::CallId call, const Work& work, const Reply& 
   using Dump = std::shared_ptr<paths::Descriptor>;
   const auto run = [this, call, work, reply](const core::Result<Dump>& dump) -> core::Status {
     if (!dump.ok()) return dump.error();
-    const RemoteCommand command{work.tasks.at(0), work.order->policy().restore_command, false, "a restore"};
+    const RemoteCommand command{.task = work.tasks.at(0),
+                                .words = work.order->policy().restore_command,
+                                .from = "a restore",
+                                .has_secrets = true};
     TRY(running_[call],
         feed_to_task(loop_, *node_, command, std::move(**dump), waits_, [reply](const core::Status& fed) {
           fed.ok() ? reply(BackupResponse()) : reply(fed.error());

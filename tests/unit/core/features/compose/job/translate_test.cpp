@@ -241,6 +241,31 @@ TEST_CASE("a value that a command splits or unquotes is not in the job's text", 
   CHECK_THAT(made.text, Contains("redis-server") && !Contains("hunter2") && !Contains("sesame"));
 }
 
+TEST_CASE("a value in a command of x-backup is an attachment of the service that runs it", "[compose][job]") {
+  Shop shop;
+  shop.files = {{"/shop/.env", "PW=hunter2\n"}};
+  const std::string backup =
+      R"(x-backup: {to: /b, command: "dump -p${PW}", restore_command: [load, "-p${PW}"]})";
+  const auto yaml = GENERATE_COPY("volumes: [data:/d, data:/e]\nvolumes:\n  data: {" + backup + "}",
+                                  "volumes: [{type: bind, source: ./data, target: /d, " + backup + "}]");
+  shop.facts.paths.emplace("/shop/data", model::Attachment{{.folder = true}});
+  const auto made = shop.made(yaml);
+  CHECK_THAT(made.text + to_json(made.job), !Contains("hunter2"));
+  const auto& group = *made.job.group("web");
+  REQUIRE(group.tasks.at(0).attachments.size() == 2);
+  const auto resolved = [&](Texts words) {
+    for (const auto& use : group.tasks.at(0).attachments)
+      std::ranges::replace(words, "${secret." + use.name + ".value}",
+                           made.attachments.at(use.name).at(0).data);
+    return words;
+  };
+  const auto& policy = *group.volumes.begin()->second.create->backup;
+  CHECK(resolved(policy.command) == Texts{"/bin/sh", "-c", "dump -phunter2"});
+  CHECK(resolved(policy.restore_command) == Texts{"load", "-phunter2"});
+  shop.add_node({{"driver.docker", "1"}, {model::kLevelAttribute, "6"}});
+  CHECK_THAT(shop.refusal(yaml), Contains("upgrade the nodes"));
+}
+
 TEST_CASE("services that share a disk of the engine stay together", "[compose][job]") {
   const std::string two =
       "volumes: [data:/d]\n  job:\n    image: nginx\n    volumes: [data:/d]\nvolumes:\n  data: ";
