@@ -161,14 +161,15 @@ TaskEnv::TaskEnv(const EnvSource& from) : node_(node_values(from.node, from.regi
   auto meta = meta_of(from);
   for (auto& [name, value] : meta) value = replace(value);
   env.merge(meta);
+  const bool has_gpus = env.contains(kVisibleGpus);
   if (from.host_env != nullptr)
-    for (const auto& [name, value] : *from.host_env) env[*inherited_.insert(name).first] = value;
+    for (const auto& [name, value] : *from.host_env)
+      if (env.try_emplace(name, value).second) inherited_.insert(name);
   // The env block may refer to all of the above, but not to itself: its map does not keep the order of the
   // file.
   Env own;
   for (const auto& [name, value] : from.task.env) own[replace(name)] = replace(value);
-  const auto gpus = env.find(kVisibleGpus);  // the job must not choose other GPUs
-  if (gpus != env.end() && from.alloc.held->contains(from.task.name)) own.erase(kVisibleGpus);
+  if (has_gpus) own.erase(kVisibleGpus);  // the job must not choose other GPUs
   for (auto& [name, value] : own) {
     if (value.find("${VAULT_") != value.npos || value.find("${CONSUL_") != value.npos ||
         value.find("${NOMAD_TOKEN") != value.npos || value.find("${secret.") != value.npos)

@@ -161,7 +161,7 @@ TEST_CASE("arguments of the first release use shell names", "[client][env]") {
   CHECK(env.replace_shell_style(text) == wanted);
 }
 
-TEST_CASE("a task is told its cores and GPUs", "[client][env]") {
+TEST_CASE("a task is told its cores and GPUs, whatever the host's variables say", "[client][env]") {
   World world;
   world.alloc = place(world.spec, "11112222-0000-0000-0000-000000000000");
   world.alloc->held.change([](auto& tasks) {
@@ -169,6 +169,7 @@ TEST_CASE("a task is told its cores and GPUs", "[client][env]") {
     tasks["main"].devices = {{.vendor = "nvidia", .type = "gpu", .name = "T4", .ids = {"GPU-0", "GPU-1"}},
                              {.vendor = "acme", .type = "fpga", .name = "one", .ids = {"F-0"}}};
   });
+  world.host_env = {{"NVIDIA_VISIBLE_DEVICES", "all"}, {"NOMAD_CPU_CORES", "0-7"}};
   const auto env = world.env().variables();
   CHECK(env.at("NOMAD_CPU_CORES") == "2-3");
   CHECK(env.at("NVIDIA_VISIBLE_DEVICES") == "GPU-0,GPU-1");
