@@ -11,6 +11,7 @@
 #include "core/base/rng.h"
 #include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/url_login.h"
 #include "core/model/log/stripped_job.h"
 #include "net/http/client/client.h"
 #include "net/secure/keys.h"
@@ -144,8 +145,8 @@ core::Status Api::connect(const Context& context, Target target) {
     return core::within("Error initializing client", std::move(used).error());
   if (address_.empty()) address_ = "http://127.0.0.1:4646";
   if (const auto parsed = url(); !parsed.ok())
-    return Error{Errc::invalid,
-                 "Error initializing client: invalid address '" + address_ + "': " + parsed.error().detail};
+    return Error{Errc::invalid, "Error initializing client: invalid address '" +
+                                    core::with_origins_only(address_) + "': " + parsed.error().detail};
   if (auto ready = use_tls(); !ready.ok())
     return core::within("Error initializing client", std::move(ready).error());
   choose_server();

@@ -9,6 +9,7 @@
 #include "core/base/fields.h"
 #include "core/base/limits.h"
 #include "core/base/text/base64.h"
+#include "core/base/text/url_login.h"
 #include "net/http/client/proxy.h"
 #include "net/http/target.h"
 
@@ -25,7 +26,7 @@ constexpr core::Duration kProviderTimeout = std::chrono::seconds(10);
 core::Result<net::http::Url> place_of(const std::string& url) {
   auto place = net::http::parse_location(url);
   if (!place.ok() || !place->login.empty())
-    return core::invalid(core::quoted(url) + " is not an http or https URL");
+    return core::invalid(core::quoted(core::with_origins_only(url)) + " is not an http or https URL");
   return place;
 }
 
@@ -37,7 +38,7 @@ core::Status check_named(const AuthConfig& config, const std::string& url, const
   for (const auto& address : named)
     if (const auto known = place_of(address); known.ok() && known->same_origin(place))
       return core::ok_status();
-  return Error{Errc::denied, "the provider names the address " + core::quoted(url) +
+  return Error{Errc::denied, "the provider names the address " + core::quoted(core::with_origins_only(url)) +
                                  ", which is not in OIDCEndpointAddresses of the auth method"};
 }
 
@@ -62,7 +63,7 @@ core::Result<std::string> ask(const AuthConfig& config, const std::string& url, 
     TRY(request.tls, net::tls::Context::of_client({.ca_pem = ca}));
   }
   const auto failed = [&](const std::string& why) {
-    return Error{Errc::unavailable, "the provider at " + url.substr(0, url.find('?')) + " " + why};
+    return Error{Errc::unavailable, "the provider at " + core::with_origins_only(url) + " " + why};
   };
   const auto answer = net::http::fetch_by_proxy(place, std::move(request));
   if (!answer.ok()) return failed("does not answer: " + answer.error().detail);
@@ -99,7 +100,9 @@ core::Result<SigningKeys> fetched_keys(const AuthConfig& config, const std::stri
                                        const std::string& ca) {
   TRY(const auto text, ask(config, url, ca, {}));
   auto keys = keys_in(text);
-  if (!keys.ok()) return Error{Errc::unavailable, "the keys at " + url + ": " + keys.error().detail};
+  if (!keys.ok())
+    return Error{Errc::unavailable,
+                 "the keys at " + core::with_origins_only(url) + ": " + keys.error().detail};
   return keys;
 }
 
@@ -108,10 +111,13 @@ core::Result<ProviderPtr> discovered(const AuthConfig& config) {
   const auto url = without_slash(config.discovery_url) + "/.well-known/openid-configuration";
   TRY(const auto text, ask(config, url, ca, {}));
   const auto found = core::from_json<Discovered>(text);
-  if (!found.ok()) return Error{Errc::unavailable, "the answer of " + url + ": " + found.error().detail};
+  if (!found.ok())
+    return Error{Errc::unavailable,
+                 "the answer of " + core::with_origins_only(url) + ": " + found.error().detail};
   if (without_slash(found->issuer) != without_slash(config.discovery_url))
-    return Error{Errc::denied, "the provider at " + config.discovery_url + " reports the issuer " +
-                                   core::quoted(found->issuer) + ": OIDCDiscoveryURL must equal the issuer"};
+    return Error{Errc::denied, "the provider at " + core::with_origins_only(config.discovery_url) +
+                                   " reports the issuer " + core::quoted(found->issuer) +
+                                   ": OIDCDiscoveryURL must equal the issuer"};
   // Browsers are sent there.
   if (!found->authorize_url.empty()) TRY(place_of(found->authorize_url));
   Provider out{.keys = {},
@@ -168,8 +174,8 @@ core::Result<TradedTokens> trade(const AuthConfig& config, const Provider& provi
   TRY(const auto text, ask(config, provider.token_url, joined_pem(config.discovery_ca), std::move(request)));
   auto tokens = core::from_json<TradedTokens>(text);
   if (!tokens.ok() || tokens->id_token.empty())
-    return Error{Errc::unavailable,
-                 "the provider at " + provider.token_url + " answered without an id_token"};
+    return Error{Errc::unavailable, "the provider at " + core::with_origins_only(provider.token_url) +
+                                        " answered without an id_token"};
   return tokens;
 }
 

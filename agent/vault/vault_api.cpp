@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/limits.h"
+#include "core/base/text/url_login.h"
 #include "net/http/client/proxy.h"
 
 namespace agent::vault {
@@ -31,8 +32,7 @@ net::http::Method http_method(Request::Method method) {
 core::Result<std::unique_ptr<Api>> Api::open(net::uv::Loop& loop, const config::Vault& config) {
   if (!config.enabled.value_or(false)) return std::unique_ptr<Api>();
   if (!config.address.starts_with("http://") && !config.address.starts_with("https://"))
-    return core::invalid("vault.address must begin with http:// or https://, not " +
-                         core::quoted(config.address));
+    return core::invalid("vault.address must begin with http:// or https://");
   return std::unique_ptr<Api>(new Api(loop, config));
 }
 
@@ -47,8 +47,9 @@ void Api::start_queued() {
   for (; in_flight_ < kVaultRequestsMax && !queued_.empty(); queued_.pop_front()) {
     const auto started = start(queued_.front());
     if (started.ok()) continue;
-    const Error error{Errc::unavailable,
-                      fmt::format("Vault at {}: {}", config_.address, started.error().detail)};
+    const Error error{
+        Errc::unavailable,
+        fmt::format("Vault at {}: {}", core::with_origins_only(config_.address), started.error().detail)};
     loop_.defer(lifetime_.guard([done = queued_.front().done, error] { done(error); }));
   }
 }
@@ -100,8 +101,9 @@ void Api::on_response(Exchange exchange, const core::Result<net::http::Response>
     exchange.done(std::move(result));
   };
   if (!response.ok())
-    return finish(
-        Error{Errc::unavailable, fmt::format("Vault at {}: {}", config_.address, response.error().detail)});
+    return finish(Error{
+        Errc::unavailable,
+        fmt::format("Vault at {}: {}", core::with_origins_only(config_.address), response.error().detail)});
   if (!core::vault::is_redirect(response->status))
     return finish(core::vault::response_body(response->status, response->body.text()));
   auto target = core::vault::redirect_target(exchange.url, response->headers.find("Location").value_or(""),

@@ -7,6 +7,7 @@
 #include "cli/command.h"
 #include "cli/commands.h"
 #include "cli/common/job_file.h"
+#include "core/base/text/url_login.h"
 #include "net/http/client/proxy.h"
 
 namespace cli {
@@ -49,7 +50,7 @@ class Remote {
     tls_.key_file = env("CLIENT_KEY");
   }
 
-  std::string where() const { return name_ + " at " + address_; }
+  std::string where() const { return name_ + " at " + core::with_origins_only(address_); }
 
   // The body of the answer; empty for status 404 to a GET.
   Result<std::string> send(Method method, const std::string& path, const std::string& body = "") const {

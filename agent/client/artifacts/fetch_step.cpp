@@ -73,8 +73,8 @@ std::string cache_name(core::model::Artifact artifact, const TaskSpec& spec) {
 }
 
 SetupFailure failure_of(const std::string& text, bool again, core::WallTime at) {
-  auto why = core::without_logins(text);
-  // The query of a source may hold a key or a token.
+  auto why = core::with_origins_only(text);
+  // A source without a scheme may have a key or a token in its query too.
   for (auto at = why.find('?'); at != std::string::npos; at = why.find('?', at + 1))
     why.erase(at + 1, why.find_first_of(" '\"", at) - at - 1);
   return {.error = {Errc::unavailable, why},
@@ -105,7 +105,8 @@ class FetchStep final : public SetupStep {
  private:
   struct Order {
     FetchOrder order;  // contains one artifact
-    std::string mark, source;
+    std::string mark;
+    std::string name;  // for errors: its position in the task, since the path of its URL may be a secret
   };
 
   void read_done() {
@@ -119,7 +120,9 @@ class FetchStep final : public SetupStep {
   }
 
   Status plan(const TaskSpec& spec) {
+    std::size_t number = 0;
     for (const auto& written : spec.task->artifacts) {
+      ++number;
       auto artifact = replaced(written, spec.env);
       auto mark = mark_of(artifact);
       if (done_.contains(mark)) continue;
@@ -153,7 +156,7 @@ class FetchStep final : public SetupStep {
         order.uid = fetcher.uid, order.gid = fetcher.gid;
         order.owner_uid = owner->uid, order.owner_gid = owner->gid;
       }
-      orders_.push_back({std::move(order), std::move(mark), source.file_name()});
+      orders_.push_back({std::move(order), std::move(mark), "artifact " + std::to_string(number)});
     }
     return core::ok_status();
   }
@@ -190,12 +193,10 @@ class FetchStep final : public SetupStep {
     const auto word = read_word();
     const auto& order = orders_[next_];
     if (!word.ok())
-      return finish(
-          failure_of("the process that fetches " + order.source + " was killed", true, loop_.wall()));
+      return finish(failure_of("the process that fetches " + order.name + " was killed", true, loop_.wall()));
     if (!word->error.empty())
       return finish(
-          failure_of("failed to download artifact " + core::quoted(order.source) + ": " + word->error,
-                     word->again, loop_.wall()));
+          failure_of("failed to download " + order.name + ": " + word->error, word->again, loop_.wall()));
     done_.insert(order.mark);
     if (const auto marked = prefetching_ ? core::ok_status() : write_done(); !marked.ok())
       return finish(failure_of(marked.error().detail, true, loop_.wall()));

@@ -14,6 +14,7 @@
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
+#include "core/base/text/url_login.h"
 #include "net/http/client/proxy.h"
 #include "net/http/client/s3.h"
 #include "net/http/client/transfer.h"
@@ -44,13 +45,13 @@ class DownloadFile {
   core::Status write(core::ByteView bytes) {
     refused_ = true;
     if (bytes.size() > left_)
-      return core::Error{core::Errc::too_large,
-                         shown(what_.url) + " is larger than " + std::to_string(what_.bytes_max) + " bytes"};
+      return core::Error{core::Errc::too_large, core::with_origins_only(what_.url) + " is larger than " +
+                                                    std::to_string(what_.bytes_max) + " bytes"};
     left_ -= bytes.size();
     while (!bytes.empty()) {
       const auto n = ::write(file_, bytes.data(), bytes.size());
       if (n < 0 && errno == EINTR) continue;
-      if (n <= 0) return posix::failure("write the download from " + shown(what_.url));
+      if (n <= 0) return posix::failure("write the download from " + core::with_origins_only(what_.url));
       bytes.remove_prefix(static_cast<std::size_t>(n));
     }
     refused_ = false;
@@ -92,7 +93,8 @@ core::Result<net::http::Outgoing> download_request(const Download& what, const n
 // Any failure of the network may pass, but a certificate stays wrong.
 core::Error download_failure(const Download& what, const core::Error& error) {
   const bool lasts = error.code == core::Errc::invalid || error.detail.find("x509") != std::string::npos;
-  return {lasts ? core::Errc::invalid : core::Errc::unavailable, shown(what.url) + ": " + error.detail};
+  return {lasts ? core::Errc::invalid : core::Errc::unavailable,
+          core::with_origins_only(what.url) + ": " + error.detail};
 }
 
 core::Status download_from(net::http::Url where, const Download& what, DownloadFile& file) {
@@ -129,22 +131,13 @@ std::vector<std::string> proxy_variables_for_git(const std::string& url) {
   return {"http_proxy=" + settings.http, "https_proxy=" + settings.https, "no_proxy=" + direct};
 }
 
-std::string shown(const std::string& url) {
-  auto out = url.substr(0, url.find_first_of("?#"));
-  const auto scheme = out.find("://");
-  if (scheme == std::string::npos) return out;
-  const auto host = scheme + 3, end = std::min(out.find('/', host), out.size());
-  const auto at = out.rfind('@', end);
-  return at == std::string::npos || at < host ? out : out.substr(0, host) + out.substr(at + 1);
-}
-
 core::Status download(const Download& what, int file) {
   DownloadFile sink(what, file);
   const auto where = net::http::parse_location(what.url);
   const auto done = where.ok() ? download_from(*where, what, sink) : where.error();
   if (done.ok() || sink.refused()) return done;
   if (done.error().code != core::Errc::rejected) return download_failure(what, done.error());
-  return core::Error{core::Errc::unavailable, shown(what.url) + " " + done.error().detail};
+  return core::Error{core::Errc::unavailable, core::with_origins_only(what.url) + " " + done.error().detail};
 }
 
 }  // namespace agent::client

@@ -22,8 +22,6 @@ struct Download {
 
 // Downloads to the file. Errc::unavailable: a retry may succeed.
 core::Status download(const Download& what, int file);
-// The URL for log messages: without user, password and query, which may contain keys.
-std::string shown(const std::string& url);
 
 // The agent's proxy settings, as variables for a git that fetches `url`.
 std::vector<std::string> proxy_variables_for_git(const std::string& url);

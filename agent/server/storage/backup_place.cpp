@@ -9,6 +9,7 @@
 #include "core/base/digests/digest_stream.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/url_login.h"
 #include "net/http/client/s3.h"
 #include "net/http/client/transfer.h"
 #include "net/http/target.h"
@@ -147,7 +148,7 @@ class BackupBucket final : public BackupPlace {
       if (tokens.empty() || tokens.front().empty()) break;
       const auto next = "&continuation-token=" + net::http::percent_encode(tokens.front());
       if (std::exchange(page, next) == next)
-        return core::Error{core::Errc::rejected, url_ + " repeats a page of its list of objects"};
+        return core::Error{core::Errc::rejected, origin() + " repeats a page of its list of objects"};
     }
     for (auto& name : names) name.erase(0, name.rfind('/') + 1);
     return names;
@@ -157,6 +158,8 @@ class BackupBucket final : public BackupPlace {
   }
 
  private:
+  std::string origin() const { return core::with_origins_only(url_); }
+
   std::string object(const std::string& name) const {
     return "/" + net::http::percent_encode(folder_ + name, true);
   }
@@ -185,13 +188,14 @@ class BackupBucket final : public BackupPlace {
     const auto response = net::http::transfer(
         where, std::move(request),
         [&](const auto&, core::ByteView piece) { return take ? take(piece) : core::ok_status(); });
-    if (!response.ok()) return core::within(url_, response.error());
+    if (!response.ok()) return core::within(origin(), response.error());
     if (response->status / 100 == 2) return core::ok_status();
     if (const auto wrong = net::http::wrong_s3_region(*response, keys_.region); !wrong.empty())
-      return core::Error{core::Errc::rejected, url_ + ": " + wrong + ", or s3_region in a snapshot_schedule"};
+      return core::Error{core::Errc::rejected,
+                         origin() + ": " + wrong + ", or s3_region in a snapshot_schedule"};
     const auto reported = xml_elements(response->body.text(), "Message");
     return core::Error{core::Errc::rejected,
-                       url_ + " answers " + std::to_string(response->status) +
+                       origin() + " answers " + std::to_string(response->status) +
                            (reported.empty() ? "" : ": " + reported.front().substr(0, 200))};
   }
 

@@ -407,7 +407,9 @@ core::Result<std::string> sealed_password_in(const Call& call, const std::string
       call.context.env("AWS_SESSION_TOKEN")};
   const auto url = core::client::backups::bucket_url(*place, region) + "/" + core::model::kRecoveryKeyFile;
   TRY(auto sealed, net::http::get_s3_object(url, access));
-  if (!sealed) return core::Error{core::Errc::not_found, url + " does not exist"};
+  if (!sealed)
+    return core::Error{core::Errc::not_found,
+                       std::string("the bucket has no ") + core::model::kRecoveryKeyFile};
   return std::move(*sealed);
 }
 

@@ -37,4 +37,22 @@ std::string without_logins(std::string_view text) {
   return out.append(text);
 }
 
+std::string with_origins_only(std::string_view text) {
+  std::string out;
+  for (auto scheme = text.find("://"); scheme != std::string_view::npos; scheme = text.find("://")) {
+    out.append(text.substr(0, scheme + 3));
+    text.remove_prefix(scheme + 3);
+    auto rest = text.substr(0, text.find_first_of(" \t\r\n"));
+    rest = rest.substr(0, rest.find_last_not_of("\"':,;)") + 1);  // the punctuation of the sentence stays
+    text.remove_prefix(rest.size());
+    auto host = rest.substr(0, rest.find_first_of("/?#"));
+    host.remove_prefix(host.rfind('@') + 1);
+    // What is no port is the beginning of a password with a "/" that is not encoded.
+    const auto colon = host.find(':', host.starts_with('[') ? host.find(']') : 0);
+    const bool is_login = colon != host.npos && host.find_first_not_of("0123456789", colon + 1) != host.npos;
+    out.append(is_login ? "redacted" : host);
+  }
+  return out.append(text);
+}
+
 }  // namespace core

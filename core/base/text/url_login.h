@@ -18,4 +18,8 @@ UrlLogin split_login(std::string_view url);
 // too, since tokens are given that way, except with ssh.
 std::string without_logins(std::string_view text);
 
+// The text with each URL in it cut down to its scheme, host and port, for errors and logs. A login, a path
+// and a query may each be a secret: the path of a webhook is its password.
+std::string with_origins_only(std::string_view text);
+
 }  // namespace core

@@ -93,9 +93,9 @@ void Client::State::keep(const uv::HostPort& server, const tls::ContextPtr& tls,
 
 void Call::start() {
   if (request.timeout > core::Duration(0)) {
+    // No error names the target, which may be a secret.
     limit.emplace(client.loop, [this] {
-      fail({core::Errc::timeout,
-            std::string(to_string(request.method)) + " " + request.target + ": timed out"});
+      fail({core::Errc::timeout, "the request timed out after " + core::format_duration(request.timeout)});
     });
     limit->arm(client.loop.now() + request.timeout);
   }

@@ -2,6 +2,7 @@
 #include "net/http/client/s3_object.h"
 
 #include "core/base/digests/digest.h"
+#include "core/base/text/url_login.h"
 #include "net/http/client/transfer.h"
 #include "net/uv/loop.h"
 
@@ -36,12 +37,13 @@ core::Result<std::optional<core::Bytes>> ask_s3(Method method, const std::string
         if (content.size() <= kSmallObjectBytes) return core::ok_status();
         return core::Error{core::Errc::too_large, "the object is larger than expected"};
       });
-  if (!response.ok()) return core::within(url, response.error());
+  const auto origin = core::with_origins_only(url);
+  if (!response.ok()) return core::within(origin, response.error());
   if (response->status / 100 == 2) return std::optional(std::move(content));
   if (response->status == 404 && method == Method::get) return std::optional<core::Bytes>();
   if (const auto wrong = wrong_s3_region(*response, access.keys.region); !wrong.empty())
-    return core::Error{core::Errc::rejected, url + ": " + wrong};
-  return core::Error{core::Errc::rejected, url + " answers " + std::to_string(response->status) +
+    return core::Error{core::Errc::rejected, origin + ": " + wrong};
+  return core::Error{core::Errc::rejected, origin + " answers " + std::to_string(response->status) +
                                                s3_error_code(response->body.text())};
 }
 

@@ -43,9 +43,7 @@ struct Switching::State {
     const auto connected = [this](core::Result<uv::Stream> made) {
       made.ok() ? ask(std::move(*made)) : end(std::move(made).error());
     };
-    limit.emplace(loop, [this] {
-      end(core::Error{core::Errc::timeout, request.target + ": no answer in time"});
-    });
+    limit.emplace(loop, [this] { end(core::Error{core::Errc::timeout, "no answer in time"}); });
     limit->arm(loop.now() + options.timeout);
     connecting.emplace(loop, server, request, options.timeout, connected);
   }

@@ -14,6 +14,13 @@ std::string encoded_target(std::string_view text) {
   return out;
 }
 
+// The error does not quote the text, which may be a part of a login.
+core::Result<uv::HostPort> server_of_url(std::string_view text, std::uint16_t default_port) {
+  if (text.find_first_of("@?#") == text.npos)
+    if (auto server = uv::parse_host_port(text, default_port); server.ok()) return server;
+  return core::invalid("bad address: expected HOST or HOST:PORT");
+}
+
 }  // namespace
 
 bool Url::same_origin(const Url& other) const {
@@ -26,13 +33,14 @@ core::Result<Url> parse_url(std::string_view text, std::uint16_t default_port, S
   if (const auto scheme = text.find("://"); scheme != std::string_view::npos) {
     https = schemes == Schemes::http_and_https && text.substr(0, scheme) == "https";
     if (!https && text.substr(0, scheme) != "http")
-      return core::Error{core::Errc::unsupported, "unsupported scheme in \"" + std::string(text) + "\""};
+      return core::Error{core::Errc::unsupported,
+                         "unsupported scheme " + core::quoted(text.substr(0, scheme))};
     text.remove_prefix(scheme + 3);
   }
   const auto slash = text.find('/');
   auto base_path = slash == std::string_view::npos ? std::string() : std::string(text.substr(slash));
   while (base_path.ends_with('/')) base_path.pop_back();
-  TRY(auto server, uv::parse_host_port(text.substr(0, slash), default_port));
+  TRY(auto server, server_of_url(text.substr(0, slash), default_port));
   return Url{std::move(server), std::move(base_path), https};
 }
 
@@ -50,7 +58,7 @@ core::Result<Url> parse_location(std::string_view text) {
   }
   out.host = host;
   out.https = scheme == "https";
-  TRY(out.server, uv::parse_host_port(host, out.https ? 443 : 80));
+  TRY(out.server, server_of_url(host, out.https ? 443 : 80));
   return out;
 }
 

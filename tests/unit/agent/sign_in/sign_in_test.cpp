@@ -81,8 +81,9 @@ TEST_CASE("only addresses that the method names are asked", "[sign-in]") {
   const auto claims = "{" + login.claims(R"(,"iss":")" + login.provider.url + "\"") + "}";
   const auto token = login.provider.keys.front().token(claims);
   const auto refused = login.verified(login.method(config, "1"), token);
-  CHECK(refused == "the provider names the address \"" + login.provider.keys_url +
-                       "\", which is not in OIDCEndpointAddresses of the auth method");
+  CHECK(refused ==
+        "the provider names the address \"http://localhost:" + std::to_string(login.http.address.port) +
+            "\", which is not in OIDCEndpointAddresses of the auth method");
   CHECK(login.provider.asked_for_keys == 0);
   config.endpoint_addresses = {"http://localhost:" + std::to_string(login.http.address.port)};
   CHECK(login.verified(login.method(config, "2"), token) == claims);
@@ -104,10 +105,10 @@ TEST_CASE("a provider that cannot be used is named, with the reason", "[sign-in]
   AuthConfig config;
   config.jwks_url = login.provider.url + "/nowhere";
   CHECK(login.verified(login.method(config, "1"), "a.b.c") ==
-        "the provider at " + config.jwks_url + " answered with status 404");
+        "the provider at " + login.provider.url + " answered with status 404");
   config.jwks_url = login.provider.url + "/.well-known/openid-configuration";
   CHECK(login.verified(login.method(config, "2"), "a.b.c") ==
-        "the keys at " + config.jwks_url + ": the key set has no usable keys");
+        "the keys at " + login.provider.url + ": the key set has no usable keys");
   config = {};
   config.discovery_url = "http://localhost:" + std::to_string(login.http.address.port);
   CHECK(has(login.verified(login.method(config, "3"), "a.b.c"),

@@ -154,13 +154,11 @@ TEST_CASE("only what may go better another time is tried again", "[artifacts]") 
   SECTION("a server in trouble") {
     rig.pages["/tool"] = "";
     rig.status = 503;
-    CHECK(rig.fetch() ==
-          "failed to download artifact \"tool\": " + rig.url + "/tool was answered with status 503");
+    CHECK(rig.fetch() == "failed to download artifact 1: " + rig.url + " was answered with status 503");
     CHECK(rig.failure.recoverable);
   }
   SECTION("a file that is not there") {
-    CHECK(rig.fetch() ==
-          "failed to download artifact \"tool\": " + rig.url + "/tool was answered with status 404");
+    CHECK(rig.fetch() == "failed to download artifact 1: " + rig.url + " was answered with status 404");
     CHECK(rig.failure.recoverable);  // it may not be published yet
   }
   SECTION("a server that is not there") {

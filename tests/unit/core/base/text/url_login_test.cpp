@@ -16,3 +16,11 @@ TEST_CASE("logins are removed from all URLs in a text", "[base][url]") {
         "'https://redacted@a/x', pg://redacted@b and ssh://git@c/y, mail me@d");
   CHECK(core::without_logins("http://a me@b ssh://u:p@c ://") == "http://a me@b ssh://redacted@c ://");
 }
+
+TEST_CASE("URLs in a text are cut down to their origins", "[base][url]") {
+  CHECK(core::with_origins_only("no 'https://u:p@a:8443/x?y': http://[::1]:80?key, http://b#c and /file") ==
+        "no 'https://a:8443': http://[::1]:80, http://b and /file");
+  CHECK(core::with_origins_only("https://user:pass/word@host/x") == "https://redacted");
+  CHECK(core::with_origins_only("https://host/a@b/c") == "https://host");
+  CHECK(core::with_origins_only("://: http://[") == "://: http://[");
+}

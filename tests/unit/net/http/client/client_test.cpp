@@ -97,6 +97,8 @@ TEST_CASE("a call that takes too long times out, one cut off is unavailable", "[
   const auto slow = web.try_call({.target = "/slow", .timeout = std::chrono::milliseconds(30)});
   REQUIRE_FALSE(slow.ok());
   CHECK(slow.error().code == Errc::timeout);
+  CHECK(slow.error().detail ==
+        "the request timed out after 30ms");  // without the path, which may be a secret
   const auto cut = web.try_call({.target = "/cut"});
   REQUIRE_FALSE(cut.ok());
   CHECK(cut.error().code == Errc::unavailable);
@@ -207,4 +209,10 @@ TEST_CASE("URLs name a server, a port and a prefix", "[http][client]") {
   CHECK(parse_url("http://[::1]:80", 4646)->server == net::uv::HostPort{"::1", 80});
   CHECK(parse_url("https://x", 4646).error().code == Errc::unsupported);
   CHECK(parse_url("http://", 4646).error().code == Errc::invalid);
+}
+
+TEST_CASE("the error of a faulty URL quotes no part that may be a secret", "[http][client]") {
+  const auto* text = GENERATE("ftp://host/hush", "http://me:hush/word@host/", "http://me:hush@host:x/");
+  CHECK_THAT(net::http::parse_url(text, 80).error().detail, !Catch::Contains("hush"));
+  CHECK_THAT(net::http::parse_location(text).error().detail, !Catch::Contains("hush"));
 }
