@@ -3,32 +3,18 @@
 
 #include "core/client/services/mesh.h"
 #include "core/model/job/connect/connect.h"
+#include "core/model/job/connect/gateway_addresses.h"
 
 namespace core::client::services {
 namespace {
 
 using model::ConsulObject;
-using BindAddresses = std::map<std::string, model::GatewayAddress>;
 
 constexpr Duration kConnectTimeout = std::chrono::seconds(5);
-constexpr std::int64_t kPortOfService = -1;  // as in jobs that Nomad exports
-constexpr const char* kAllAddresses = "0.0.0.0";
 
 template <class T>
 json::Raw as_json(const T& value) {
   return {to_json(value)};
-}
-
-// In a network of its own Envoy cannot bind the node's address, which the service has.
-BindAddresses default_addresses(const model::Gateway& gateway) {
-  const model::GatewayAddress own{kAllAddresses, kPortOfService};
-  if (gateway.terminating) return {{"default", own}};
-  if (!gateway.ingress) return {{"wan", own}, {"lan", own}};
-  BindAddresses out;
-  for (const auto& listener : gateway.ingress->listeners)
-    for (const auto& service : listener.services)
-      out[model::text_member(service, "Name")] = {kAllAddresses, listener.port};
-  return out;
 }
 
 // Consul refuses members that it does not know, even empty ones.
@@ -43,17 +29,12 @@ std::vector<ConsulObject> without_empty_members(std::vector<ConsulObject> object
 
 Status add_gateway(const model::Service& service, const model::Gateway& gateway, const Source& from,
                    Instance& out) {
-  auto proxy = gateway.proxy;
-  const bool has_bind_option =
-      proxy.no_default_bind || proxy.bind_tagged_addresses || !proxy.bind_addresses.empty();
-  if (!has_bind_option && !from.alloc.shared->networks.empty() &&
-      !from.alloc.shared->networks.front().is_host()) {
-    proxy.no_default_bind = true;
-    proxy.bind_addresses = default_addresses(gateway);
-  }
+  const auto& networks = from.alloc.shared->networks;
+  auto proxy =
+      networks.empty() || networks.front().is_host() ? gateway.proxy : model::with_default_addresses(gateway);
   for (auto& [name, at] : proxy.bind_addresses) {
     at.address = from.replace(at.address);
-    if (at.port != kPortOfService) continue;
+    if (at.port != model::kPortOfService) continue;
     TRY(const auto port,
         group_port(from, name == "lan" ? model::lan_port(service) : from.replace(service.port_label)));
     at.port = port.inside;

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "core/model/job/connect/connect.h"
+#include "core/model/job/connect/consul_identity.h"
 #include "core/model/job/derived/revisions.h"
+#include "core/model/job/derived/spelling.h"
 
 namespace core::sched {
 namespace {
@@ -83,18 +85,38 @@ bool same_group(const TaskGroup& a, const TaskGroup& b) {
          same_networks(a.networks, b.networks) && fixed_mesh_settings(a) == fixed_mesh_settings(b);
 }
 
+bool same_tasks(const model::Job& before, const TaskGroup& a, const model::Job& after, const TaskGroup& b) {
+  return same_group(a, b) && std::ranges::all_of(a.tasks, [&](const Task& task) {
+           const auto other = std::ranges::find(b.tasks, task.name, &Task::name);
+           return other != b.tasks.end() && same_task(task, *other) &&
+                  combined_meta(before, a, task) == combined_meta(after, b, *other);
+         });
+}
+
+// HashiCorp's servers write their default identities for Vault and Consul into a job, so an imported job has
+// them and its file has not. A task that never sees such an identity is not replaced when it goes.
+TaskGroup without_removed_logins(TaskGroup group, const TaskGroup& next) {
+  for (auto& task : group.tasks) {
+    const auto other = std::ranges::find(next.tasks, task.name, &Task::name);
+    if (other == next.tasks.end()) continue;
+    std::erase_if(task.identities, [&](const model::WorkloadIdentity& identity) {
+      return (identity.name == model::kVaultIdentity || identity.name == model::kConsulIdentity) &&
+             !identity.is_delivered() &&
+             std::ranges::count(other->identities, identity.name, &model::WorkloadIdentity::name) == 0;
+    });
+  }
+  return group;
+}
+
 }  // namespace
 
 bool needs_replacement(const model::Job& before, const model::Job& after, std::string_view group_name) {
   const auto* a = before.group(group_name);
   const auto* b = after.group(group_name);
-  if (!a || !b || !same_marked(before, after, kReplacesTask) || !same_group(*a, *b)) return true;
-  return !std::all_of(a->tasks.begin(), a->tasks.end(), [&](const Task& task) {
-    const auto other =
-        std::find_if(b->tasks.begin(), b->tasks.end(), [&](const Task& t) { return t.name == task.name; });
-    return other != b->tasks.end() && same_task(task, *other) &&
-           combined_meta(before, *a, task) == combined_meta(after, *b, *other);
-  });
+  if (!a || !b || !same_marked(before, after, kReplacesTask)) return true;
+  if (same_tasks(before, *a, after, *b)) return false;
+  return !same_tasks(before, without_removed_logins(model::normal_form(*a), *b), after,
+                     model::normal_form(*b));
 }
 
 VersionOrder version_order(const model::Allocation& alloc) {

@@ -72,6 +72,14 @@ class EverywherePass {
     return in_reach_[at.datacenter] && model::in_pool(job_, *at.node);
   }
 
+  // Most allocations are of the same version, so each version is compared once.
+  bool is_outdated(const Job& version) {
+    const auto [known, added] =
+        outdated_.try_emplace({version.create_index, version.job_modify_index}, false);
+    if (added) known->second = needs_replacement(version, job_, group_.name);
+    return known->second;
+  }
+
   void look_at(HostIndex host, std::vector<AllocPtr> allocs) {
     const auto& at = setting_.fleet.hosts()[host];
     if (at.away) {
@@ -115,7 +123,7 @@ class EverywherePass {
       // No new allocation could replace this one.
     } else if (!will_do) {
       return stop(model::desired::kNotNeeded);
-    } else if (!alloc->job || needs_replacement(*alloc->job, job_, group_.name)) {
+    } else if (!alloc->job || is_outdated(*alloc->job)) {
       if (!setting_.fleet.hosts()[host].takes_work) return stop(model::desired::kNotNeeded);
       work_.replace.push_back(
           {.name = alloc->name, .previous = alloc, .stop_previous = model::desired::kUpdating, .host = host});
@@ -173,6 +181,7 @@ class EverywherePass {
   std::vector<bool> in_reach_;  // by datacenter
   bool anywhere_ = false;
   GroupWork work_;
+  std::map<std::pair<Index, Index>, bool> outdated_;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "core/model/alloc/job_eval.h"
 #include "core/model/job/after.h"
 #include "core/model/job/derived/preserved.h"
+#include "core/model/job/derived/spelling.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
@@ -125,6 +126,7 @@ Result<Prepared> prepare(RegisterJob&& command, Setting& s) {
   const auto stored = s.view.job(model::key(job));
   if (stored) TRY(model::check_update(*stored, job));
   if (stored) job.parent_id = stored->parent_id;  // a child that is registered again stays one
+  if (stored) model::keep_spelling(job, *stored);
   TRY(settle_place(job, s.view));
   TRY(check_hooks(&Feature::server, &FeatureTable::check_job, event, s.view));
   TRY(model::check_order(job, [&](const model::JobKey& other) { return find_job(other, s); }));
