@@ -26,7 +26,7 @@ std::vector<std::unique_ptr<Driver>> container_drivers(oci::Hub& hub, const conf
         own.engine != core::model::kBuiltinEngine && (docker || podman || !settings.drivers.has("docker"));
     auto engine = present || uses_engine
                       ? std::make_unique<Docker>(hub.loop(), kind, own, settings.denied_users_of(kind.name),
-                                                 hub.kept(), log)
+                                                 hub.kept(), hub.state_dir(), log)
                       : nullptr;
     if (engine) grants.follow(own, std::bind_front(&Docker::set_policy, engine.get()));
     return std::make_unique<oci::EngineChoice>(std::move(engine), builtin(kind.name, own), uses_engine);

@@ -30,6 +30,15 @@ bool uses(const Image& held, const std::string& name, const std::string& id) {
   return held.id == id && (held.name == name || held.name.find('@') != std::string::npos);
 }
 
+// The names of archives, pushed images and the cluster's copies belong to one user already. An export runs
+// nothing, and has the registry confirm the image.
+bool is_from_registry(const Wanted& wanted, const Image& image) {
+  return wanted.from != From::archive && wanted.from != From::pushed && wanted.from != From::node_only &&
+         (wanted.copy_prefix.empty() || !image.name.starts_with(wanted.copy_prefix));
+}
+
+bool names_digest(const Wanted& wanted) { return wanted.name.find('@') != std::string::npos; }
+
 std::string announcement(const Wanted& wanted) {
   if (wanted.from == From::pushed) return "Fetching pushed image " + shown_name(wanted);
   return (wanted.from == From::archive ? "Loading image " : "Downloading image ") + wanted.name;
@@ -95,16 +104,62 @@ void ImageManager::hold(Ticket ticket, const Image& image) {
   if (image.fetched && settings_.removes) fetched_[{image.name, image.id}] = now_.wall;
 }
 
+// ---- access --------------------------------------------------------------------------------------
+
+// An earlier release has not noted with which login it pulled an image.
+void ImageManager::on(const Adopt& in) {
+  grant(in.image.id, in.ns, in.image.fetched ? Origin::login : Origin::unknown);
+}
+
+// An engine also has the operator's own images, which are for all. The own store has only those of tasks.
+bool ImageManager::may_use(const Wanted& wanted, const Image& image) const {
+  if (!is_from_registry(wanted, image)) return true;
+  const auto found = access_.find(image.id);
+  const auto access = found == access_.end() ? Access{} : found->second;
+  return access.origin == Origin::open || (access.origin == Origin::unknown && !settings_.own_store) ||
+         std::ranges::count(access.namespaces, wanted.ns) > 0;
+}
+
+// An engine has an image a moment before it answers the pull.
+bool ImageManager::may_be_arriving(const Pull& pull, const Image& image) const {
+  return is_from_registry(pull.wanted, image) && !access_.contains(image.id) &&
+         std::ranges::any_of(pulls_, [&](const auto& other) {
+           return other.second.stage == Stage::fetching && other.second.wanted.name == pull.wanted.name &&
+                  other.second.wanted.ns != pull.wanted.ns;
+         });
+}
+
+// An image that the registry has given without a namespace's login stays open.
+void ImageManager::grant(const std::string& id, const std::string& ns, Origin origin) {
+  auto& access = access_[id];
+  const auto before = access;
+  if (access.origin == Origin::unknown || origin == Origin::open) access.origin = origin;
+  if (access.origin == Origin::open)
+    access.namespaces.clear();
+  else if (std::ranges::count(access.namespaces, ns) == 0)
+    access.namespaces.push_back(ns);
+  if (access != before) out_.access = access_;
+}
+
+void ImageManager::forget_access(const std::function<bool(const std::string& id)>& is_gone) {
+  const auto is_obsolete = [&](const auto& entry) {
+    return is_gone(entry.first) &&
+           std::ranges::none_of(held_, [&](const auto& held) { return held.second.id == entry.first; });
+  };
+  if (std::erase_if(access_, is_obsolete) > 0) out_.access = access_;
+}
+
 // ---- pulls ---------------------------------------------------------------------------------------
 
 // Sets the stage and makes its call.
 void ImageManager::enter(Pull& pull, Stage stage) {
   pull.stage = stage;
   const auto ticket = pull.waiters.begin()->first;
-  pull.call = outbox_.call(stage == Stage::fetching     ? Request(Fetch{ticket})
-                           : stage == Stage::copying    ? Request(FetchCopy{ticket})
-                           : stage == Stage::confirming ? Request(Confirm{ticket, pull.found})
-                                                        : Request(Find{ticket}));
+  const bool asks_registry = stage == Stage::confirming || stage == Stage::authorizing;
+  pull.call = outbox_.call(stage == Stage::fetching  ? Request(Fetch{ticket})
+                           : stage == Stage::copying ? Request(FetchCopy{ticket})
+                           : asks_registry           ? Request(Confirm{ticket, pull.found})
+                                                     : Request(Find{ticket}));
   pull.heard_at = now_.at;
   if (stage != Stage::fetching || pull.began) return;
   pull.began = now_.at;
@@ -122,12 +177,20 @@ void ImageManager::on(const Progress& in) {
 
 void ImageManager::on(const Replied& in) {
   if (in.call == collecting_ && !removing_) return on_surveyed(in.as<Stock>());
-  if (in.call == collecting_)
+  if (in.call == collecting_) {
+    if (const auto* removed = in.result.ok() ? std::get_if<Removed>(&*in.result) : nullptr)
+      forget_access([&](const std::string& id) { return std::ranges::count(removed->ids, id) > 0; });
     return end_collection(in.result.ok() ? Result<Listing>(*removing_) : in.result.error());
+  }
   for (auto& [key, pull] : pulls_) {
     if (pull.call != in.call) continue;
     pull.call = 0;
-    pull.stage == Stage::confirming ? on_confirmed(pull, in.as<Unit>()) : on_reply(pull, in.as<Image>());
+    if (pull.stage == Stage::confirming)
+      on_confirmed(pull, in.as<Unit>());
+    else if (pull.stage == Stage::authorizing)
+      on_authorized(pull, in.as<Unit>());
+    else
+      on_reply(pull, in.as<Image>());
   }
 }
 
@@ -137,6 +200,7 @@ void ImageManager::on_reply(Pull& pull, const Result<Image>& image) {
   if (pull.stage == Stage::finding) return on_found(pull, image);
   if (pull.stage == Stage::copying) return on_copied(pull, image);
   if (pull.stage == Stage::falling_back) {
+    if (image.ok() && !may_use(pull.wanted, *image)) return on_failed(pull, pull.failure);
     if (image.ok())
       say(pull, "Image " + pull.wanted.name + " was not found in a registry: using the copy on this node");
     return missing ? on_failed(pull, pull.failure) : finish(pull, image);
@@ -147,17 +211,34 @@ void ImageManager::on_reply(Pull& pull, const Result<Image>& image) {
     return enter(pull, Stage::falling_back);
   }
   if (!image.ok()) return on_failed(pull, image.error());
-  pull.found = *image;
+  from == From::archive || from == From::pushed ? finish(pull, image) : on_pulled(pull, *image);
+}
+
+void ImageManager::on_pulled(Pull& pull, const Image& image) {
+  const auto& wanted = pull.wanted;
+  pull.found = image;
   // An engine may answer a repeated pull of a digest without asking the registry.
-  if (from == From::node ||
-      (from != From::archive && from != From::pushed && pull.wanted.name.find('@') == std::string::npos))
-    return on_confirmed(pull, ok_status());
-  finish(pull, image);
+  const bool may_be_cached = !settings_.own_store && names_digest(wanted);
+  if (may_be_cached && !may_use(wanted, image)) return enter(pull, Stage::authorizing);
+  if (!may_be_cached || !access_.contains(image.id))
+    grant(image.id, wanted.ns, image.by_login ? Origin::login : Origin::open);
+  wanted.from == From::node || !names_digest(wanted) ? on_confirmed(pull, ok_status()) : finish(pull, image);
+}
+
+// The registry may have dropped the node's image, and give another for the tag. Otherwise the pull fails as
+// on a node that lacks the image.
+void ImageManager::on_authorized(Pull& pull, const Status& answer) {
+  if (answer.ok()) return on_confirmed(pull, answer);
+  pull.began ? on_failed(pull, answer.error()) : enter(pull, Stage::fetching);
 }
 
 void ImageManager::on_found(Pull& pull, const Result<Image>& image) {
   if (!image.ok() && image.error().code == Errc::not_found && pull.wanted.from != From::node_only)
     return enter(pull, Stage::fetching);
+  if (image.ok() && (!may_use(pull.wanted, *image) || may_be_arriving(pull, *image))) {
+    pull.found = *image;
+    return enter(pull, Stage::authorizing);
+  }
   if (!image.ok() || image->doubt.empty() || !pull.wanted.confirms) return finish(pull, image);
   pull.found = *image;
   const auto known = entitled_.find(image->id);
@@ -258,6 +339,7 @@ void ImageManager::fail(const Pull& pull, Ticket ticket, const Error& error) {
 
 // step() erases the pull, which has no waiters left.
 void ImageManager::finish(Pull& pull, Result<Image> image) {
+  if (image.ok() && is_from_registry(pull.wanted, *image)) grant(image->id, pull.wanted.ns, Origin::unknown);
   if (image.ok()) image->fetched |= fetched_.contains({image->name, image->id});
   for (const auto& [ticket, waiter] : std::exchange(pull.waiters, {})) {
     if (!image.ok()) {
@@ -304,6 +386,9 @@ void ImageManager::on_surveyed(const Result<Stock>& stock) {
     return end_collection(Error{
         Errc::busy, "cannot remove unused images while an image is being pulled; try again after the pull"});
   auto all = stock->images;
+  if (settings_.own_store)
+    forget_access(
+        [&](const std::string& id) { return std::ranges::count(all, id, &oci::ListedImage::digest) == 0; });
   for (const auto& [image, last_used] : fetched_)
     all.push_back({.name = image.first, .digest = image.second, .last_used = {last_used}});
   for (auto& image : all)

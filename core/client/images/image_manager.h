@@ -6,11 +6,15 @@
 //   want ─> queued ─> finding ─> fetching ─> [falling_back] ─> [copying]
 //              └───────────────────^
 //
+// `authorizing` asks the registry as `confirming` does, for an image of another namespace.
+//
 // Guarantees: a pull is shared only by users with the same login and namespace; it ends when nobody waits
 // for it; an image is not removed while it is held or fetched; the cluster's copy is used only after the
-// registry has failed.
+// registry has failed; an image that came with a namespace's login goes to another namespace only after the
+// registry has given or confirmed it to that one.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -33,7 +37,8 @@ class ImageManager {
     Duration stall_timeout{};  // for a pull without Progress; zero: none
   };
 
-  explicit ImageManager(Settings settings) : settings_(settings) {}
+  explicit ImageManager(Settings settings, AccessList access = {})
+      : settings_(settings), access_(std::move(access)) {}
   ImageManager(const ImageManager&) = delete;
   ImageManager& operator=(const ImageManager&) = delete;
 
@@ -45,7 +50,7 @@ class ImageManager {
   bool empty() const { return pulls_.empty() && held_.empty(); }
 
  private:
-  enum class Stage { queued, finding, confirming, fetching, pausing, falling_back, copying };
+  enum class Stage { queued, finding, confirming, authorizing, fetching, pausing, falling_back, copying };
   struct Waiter {
     Duration timeout;
     Instant since;
@@ -60,7 +65,7 @@ class ImageManager {
     Instant heard_at = {}, report_at = {}, retry_at = {};
     std::string progress = {};
     Error failure = {};  // the registry's answer, while falling back or copying
-    Image found = {};    // while confirming
+    Image found = {};    // while confirming or authorizing
   };
   // The ticket is set only for an archive.
   using Key = std::tuple<std::string, Wanted::From, std::string, std::string, std::string, bool, Ticket>;
@@ -68,6 +73,7 @@ class ImageManager {
 
   void on(const Want& in);
   void on(const Hold& in) { hold(in.ticket, in.image); }
+  void on(const Adopt& in);
   void on(const Release& in);
   void on(const Progress& in);
   void on(const Prune&) { ++prunes_asked_; }
@@ -77,6 +83,8 @@ class ImageManager {
   void on_reply(Pull& pull, const Result<Image>& image);
   void on_found(Pull& pull, const Result<Image>& image);
   void on_confirmed(Pull& pull, const Status& answer);
+  void on_authorized(Pull& pull, const Status& answer);
+  void on_pulled(Pull& pull, const Image& image);
   void on_copied(Pull& pull, const Result<Image>& image);
   void on_failed(Pull& pull, const Error& error);
   void retry_or_finish(Pull& pull, const Error& error);
@@ -87,12 +95,17 @@ class ImageManager {
   void fail(const Pull& pull, Ticket ticket, const Error& error);
   void finish(Pull& pull, Result<Image> image);
   void hold(Ticket ticket, const Image& image);
+  bool may_use(const Wanted& wanted, const Image& image) const;
+  bool may_be_arriving(const Pull& pull, const Image& image) const;
+  void grant(const std::string& id, const std::string& ns, Origin origin);
+  void forget_access(const std::function<bool(const std::string& id)>& is_gone);
   bool overlaps(const Pull& pull, const Listing& removed) const;
   void collect();
   void on_surveyed(const Result<Stock>& stock);
   void end_collection(const Result<Listing>& removed);
 
   Settings settings_;
+  AccessList access_;
   Now now_ = {};
   Output out_;
   Outbox<Request> outbox_;

@@ -2,11 +2,13 @@
 // The inputs and outputs of ImageManager. Requests are calls (core/base/calls.h); each names its response.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "core/base/calls.h"
+#include "core/client/images/access.h"
 #include "core/client/io.h"
 #include "core/oci/collection.h"
 
@@ -23,6 +25,7 @@ struct Image {
   // For a user that set Wanted::confirms: why it is not certain that the image's digest is one that the
   // registry gives to that user. An engine has digests for images that were built on the node too.
   std::string doubt = {};
+  bool by_login = false;  // in the response to a Fetch: the login was the task's or its namespace's
 };
 
 struct Wanted {
@@ -61,7 +64,7 @@ struct Confirm {  // asks whether the registry has the image's digest; response:
   Image image;
 };
 struct Survey {};  // response: Stock
-struct Remove {    // response: Unit
+struct Remove {    // response: Removed
   Listing images;
   std::vector<Image> held;  // their layers stay, even if their names have moved on
   bool at_once = false;     // also removes recent partial downloads
@@ -72,7 +75,10 @@ struct Stock {
   Listing images;  // of which the back end keeps records
   bool disk_short = false;
 };
-using Response = std::variant<Unit, Image, Stock>;
+struct Removed {
+  std::vector<std::string> ids;  // that an engine no longer has under any name
+};
+using Response = std::variant<Unit, Image, Stock, Removed>;
 
 // ---- in ----
 
@@ -84,6 +90,10 @@ struct Hold {  // for a container of an earlier agent
   Ticket ticket = 0;
   Image image;
 };
+struct Adopt {  // a container of the namespace has the image, perhaps from before there was an AccessList
+  Image image;
+  std::string ns;
+};
 struct Release {
   Ticket ticket = 0;
 };
@@ -93,7 +103,7 @@ struct Progress {  // of a Fetch
 };
 struct Prune {};  // removes all unused images; answered in Output::pruned
 using Replied = Reply<Response>;
-using Input = std::variant<Want, Hold, Release, Progress, Prune, Replied, Woke>;
+using Input = std::variant<Want, Hold, Adopt, Release, Progress, Prune, Replied, Woke>;
 
 // ---- out ----
 
@@ -102,6 +112,7 @@ struct Output {
   std::vector<std::pair<Ticket, std::string>> remarks;  // for the task's events; before `found`
   // Errc::not_found, denied and invalid mean that another attempt does not help now.
   std::vector<std::pair<Ticket, Result<Image>>> found;
+  std::optional<AccessList> access;     // has changed; to be stored before `found` is passed on
   std::vector<Image> used;              // a use of these has begun or ended
   std::vector<Result<Listing>> pruned;  // in the order of the inputs; Errc::busy during a pull
 };

@@ -25,7 +25,8 @@ ImagesHost::ImagesHost(Machine& machine, bool own_store)
       manager_(
           machine.world, [this](images::Output& out) { carry_out(out); },
           images::ImageManager::Settings{own_store, true, kImageDelay,
-                                         own_store ? core::Duration::zero() : kStallTimeout}) {
+                                         own_store ? core::Duration::zero() : kStallTimeout},
+          store_.access) {
   store_.owed.clear();
   manager_.tell(core::client::Woke{});
 }
@@ -67,6 +68,7 @@ ImagesHost::Use ImagesHost::hold(const Image& image) {
 }
 
 void ImagesHost::carry_out(images::Output& out) {
+  if (out.access) store_.access = *out.access;
   for (const auto& image : out.used) store_.used[image.name] = machine_.world.wall();
   for (const auto call : out.calls.cancelled)
     if (pulls_.contains(call)) failed_[pulls_.at(call).name] = machine_.world.now();

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/client/images/access.h"
 #include "tests/sim/client/agent_life.h"
 #include "tests/sim/client/vault.h"
 
@@ -48,6 +49,7 @@ struct ImageStore {
   std::set<std::string> ids;
   std::set<std::string> owed;  // of an engine: those that this agent has pulled for a task, and must remove
   std::map<std::string, core::WallTime> used;  // by name
+  core::client::images::AccessList access;
 };
 
 }  // namespace sim::client

@@ -157,8 +157,10 @@ void ContainerTask::find_image_signal() {
 // The machine waits for one call at a time, so a cancelled call is the one before those that it starts now.
 void ContainerTask::carry_out(Container::Output& out) {
   if (!out.calls.cancelled.empty()) cancel_call();
-  if (const auto& held = out.uses_image)
+  if (const auto& held = out.uses_image) {
     image_ = hub_.images.hold({held->image, held->image_name, held->fetched});
+    hub_.images.adopt(*image_, spec_.alloc->ns);
+  }
   if (out.began_to_run && !logs_) follow_logs(*running());
   if (out.began_to_run) publish_stop();
   if (out.began_to_run && kept_ && !spec_.cores.empty()) confine(spec_.cores);

@@ -24,7 +24,8 @@ Result<docker::Endpoint> endpoint_of(const Docker::Kind& kind, const config::Doc
 }  // namespace
 
 Docker::Docker(net::uv::Loop& loop, Kind kind, config::DockerSettings settings,
-               std::vector<std::string> denied_users, KeptContainers& kept, core::Logger logger)
+               std::vector<std::string> denied_users, KeptContainers& kept, const std::string& state_dir,
+               core::Logger logger)
     : loop_(loop),
       kind_(std::move(kind)),
       settings_(std::move(settings)),
@@ -33,7 +34,8 @@ Docker::Docker(net::uv::Loop& loop, Kind kind, config::DockerSettings settings,
       endpoint_(endpoint_of(kind_, settings_)),
       engine_(loop, endpoint_.ok() ? *endpoint_ : docker::Endpoint{}),
       engine_images_(loop, engine_, kind_.name == "podman", log_),
-      images_(loop, engine_images_, settings_, false),
+      images_(loop, engine_images_, settings_, false, state_dir + "/images-access-" + kind_.name + ".json",
+              log_),
       holders_(engine_),
       files_(loop, {.name = kind_.name + "-logs", .queue_max = 65536}),
       looks_(loop, {.name = kind_.name + "-health"}),

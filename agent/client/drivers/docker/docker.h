@@ -24,7 +24,8 @@ class Docker final : public Driver, public images::Exporter {
   static Kind podman() { return {"podman", "CONTAINER_HOST", "unix:///run/podman/podman.sock"}; }
 
   Docker(net::uv::Loop& loop, Kind kind, config::DockerSettings settings,
-         std::vector<std::string> denied_users, KeptContainers& kept, core::Logger logger);
+         std::vector<std::string> denied_users, KeptContainers& kept, const std::string& state_dir,
+         core::Logger logger);
 
   std::string_view name() const override { return kind_.name; }
   core::model::DriverInfo fingerprint() override;

@@ -17,6 +17,7 @@ Hub::Hub(net::uv::Loop& loop, Launcher& launcher, Options options, core::Logger 
     : loop_(loop),
       launcher_(launcher),
       log_(logger.named("oci")),
+      state_dir_(options.state_dir),
       containers_(options.state_dir, options.networks),
       images_(loop, with_users(std::move(options.images)), log_),
       kept_(loop, options.state_dir, logger),

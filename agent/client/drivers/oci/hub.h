@@ -30,6 +30,7 @@ class Hub {
 
   net::uv::Loop& loop() const { return loop_; }
   Launcher& launcher() const { return launcher_; }
+  const std::string& state_dir() const { return state_dir_; }
   const Containers& containers() const { return containers_; }
   images::ImageStore& images() { return images_; }
   KeptContainers& kept() { return kept_; }  // also those of engines
@@ -54,6 +55,7 @@ class Hub {
   net::uv::Loop& loop_;
   Launcher& launcher_;
   core::Logger log_;
+  std::string state_dir_;
   Containers containers_;
   images::ImageStore images_;
   KeptContainers kept_;

@@ -53,7 +53,7 @@ void OciTask::attach(const core::json::Raw& handle) {
   handle_ = handle;
   kept_ = hub_.kept().resume(spec_, "");
   record_ = hub_.containers().record(id_);
-  if (record_) hub_.images().note_namespace(record_->image.name, spec_.alloc->ns);
+  if (record_) hub_.images().adopt(record_->image, spec_.alloc->ns);
   machine_.tell(Run::AttachAsked{});
 }
 

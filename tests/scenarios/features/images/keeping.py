@@ -51,12 +51,11 @@ def kept_images(results: Results) -> None:
                   sum('/left/manifests/' in path and 'Authorization' in headers for path, headers in guarded.asked), 2)
     results.equal('the pushed images', api.command('image', 'list'), (0, 'No images\n'))
 
-    # Docker lets each task use the images that it has, but that must not get them any further.
+    # Docker has the image, but not for a namespace without the login.
     api.command('namespace', 'apply', 'other')
     serve(api, 'right', images['right'], engine, 'other')
-    failed = host.until('the other namespace has got no copy', lambda: [one for one in kept(api, 'other') if one['State'] == 'failed'])
-    results.check('does not confirm' in failed[0]['Error'], failed[0]['Error'])
-    results.check('image list -kept' in (said := api.command('image', 'list', '-namespace', 'other')[1]), said)
+    host.until('the other namespace is refused', lambda: 'Failed to pull' in str(api.get('/v1/job/right/allocations?namespace=other')))
+    results.equal('the copies of the other namespace', [one for one in kept(api, 'other') if one['Copies']], [])
 
     logins.clear()
     for name, node in (('left', engine), ('right', builtin)):

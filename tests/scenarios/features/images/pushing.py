@@ -15,7 +15,7 @@ from harness.fleet import Fleet, Member, running, submit
 from harness.registry import Proxy, entry, layer
 from harness.scenario import Results, Scenario
 from kernel import policies
-from kernel.containers import NEEDS, batch, container, events, outcome, stop
+from kernel.containers import NEEDS, ONCE, batch, container, events, outcome, stop
 
 TOKEN = '11111111-2222-3333-4444-555555555555'
 NODE = """client {{
@@ -177,6 +177,25 @@ def look_up(api: Member, token: dict[str, str], node: Member, driver: str, image
     return host.until('the lookup has ended', result)
 
 
+def privacy(results: Results, api: Member, nodes: list[tuple[Member, str]], guarded: Proxy, digests: dict[str, str]) -> None:
+    """After a restart of their agents, the nodes keep the private image for the namespace that has pulled it."""
+    api.command('namespace', 'apply', 'other')
+    for node, driver in nodes:
+        node.stop()
+        node.start()
+        for name, reference in ((f'tag-{node.name}', ':1'), (f'digest-{node.name}', f'@{digests[node.name]}')):
+            submit(api, container(name, 'true', NO_NETWORK, f'{guarded.address}/private{reference}', driver=driver,
+                                  top='type = "batch"\nnamespace = "other"', group=ONCE + on(node)))
+            ended = host.until(f'{name} has ended', lambda name=name: [
+                one for one in api.get(f'/v1/job/{name}/allocations?namespace=other') if one['ClientStatus'] in ('complete', 'failed')])
+            results.check('Failed to pull' in str(ended), f'{name} of another namespace: {ended}')
+    usual, guarded.fault = guarded.fault, lambda asked: asked.answer(503)
+    for node, driver in nodes:
+        batch(api, f'cached-{node.name}', 'echo fine', NO_NETWORK, on(node), image=f'{guarded.address}/private:1', driver=driver)
+        results.equal(f'the start on {node.name} without the registry', outcome(api, f'cached-{node.name}'), 'fine')
+    guarded.fault = usual
+
+
 def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> None:
     basic = 'Basic ' + base64.b64encode(b'me:hush-hush').decode()
     guarded = Proxy(lambda asked: asked.headers['Authorization'] != basic and asked.answer(401, WWW_Authenticate='Basic realm="r"'))
@@ -192,11 +211,14 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     api.ask('/v1/acl/policy/deploy', {'Name': 'deploy', 'Rules': 'namespace "default" { capabilities = ["submit-job"] }'})
     deployer = {'X-Nomad-Token': api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['deploy']})[1]['SecretID']}
     results.equal('a lookup past the servers', host.http(f'{nodes[0][0].url}/v1/client/images/lookup', {'Image': 'x'}, None, deployer)[0], 403)
+    digests = {}
     for node, driver in nodes:
         batch(api, f'login-{node.name}', 'echo fine', NO_NETWORK, on(node), image=f'{guarded.address}/private:1', driver=driver)
         results.equal(f'the pull on {node.name}', outcome(api, f'login-{node.name}'), 'fine')
         found = look_up(api, deployer, node, driver, f'{guarded.address}/private:1')
         results.check(found['Image']['Digest'] and found['Image']['Volumes'] == ['/data'], f'the lookup on {node.name}: {found}')
+        digests[node.name] = found['Image']['Digest']
+    privacy(results, api, nodes, guarded, digests)
     for name in ('private', 'later'):
         submit(api, container('site', 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{guarded.address}/{name}:1',
                               group=on(nodes[0][0]) + 'update { min_healthy_time = "1ms" }'))

@@ -183,6 +183,15 @@ class EngineImages::Work final : public SetupStep {
     });
   }
 
+  // An image outlasts the removal of one of its names if it has another, or a container.
+  void find_removed(manager::Listing images, const net::uv::Done<manager::Removed>& done) {
+    if (images.empty()) return done(removed_);
+    inspect(images.back().digest, [=, this](const Result<EngineImage>& found) {
+      if (!found.ok() && found.error().code == Errc::not_found) removed_.ids.push_back(images.back().digest);
+      find_removed({images.begin(), images.end() - 1}, done);
+    });
+  }
+
  private:
   void ask(Engine::Asked asked, Engine::OnPiece on_piece, Engine::Answered done) {
     call_ = owner_.engine_.stream(std::move(asked), std::move(on_piece),
@@ -260,6 +269,7 @@ class EngineImages::Work final : public SetupStep {
   EngineImages& owner_;
   std::optional<Engine::Call> call_;
   PullProgress progress_;
+  manager::Removed removed_;
   std::unique_ptr<SetupStep> repacking_;
   core::Bytes unwritten_;  // of an image that is being saved
   std::uint64_t saved_bytes_ = 0;
@@ -304,9 +314,11 @@ std::unique_ptr<SetupStep> EngineImages::save(const Images::Wanted&, const manag
 }
 
 std::unique_ptr<SetupStep> EngineImages::remove(const manager::Remove& request,
-                                                net::uv::Done<core::Unit> done) {
+                                                net::uv::Done<manager::Removed> done) {
   auto work = std::make_unique<Work>(*this);
-  work->remove(request.images, done);
+  work->remove(request.images, [&own = *work, images = request.images, done](const core::Status& status) {
+    status.ok() ? own.find_removed(images, done) : done(status.error());
+  });
   return work;
 }
 

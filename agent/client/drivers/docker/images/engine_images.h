@@ -26,7 +26,8 @@ class EngineImages final : public Images::BackEnd {
   std::unique_ptr<SetupStep> save(const Images::Wanted& wanted, const manager::Image& image,
                                   const images::ExportRequest& request,
                                   net::uv::Done<core::model::ImageContent> done) override;
-  std::unique_ptr<SetupStep> remove(const manager::Remove& request, net::uv::Done<core::Unit> done) override;
+  std::unique_ptr<SetupStep> remove(const manager::Remove& request,
+                                    net::uv::Done<manager::Removed> done) override;
 
  private:
   class Work;

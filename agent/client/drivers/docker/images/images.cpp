@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "agent/client/posix.h"
 #include "core/model/job/ingress.h"
 
 namespace agent::client::docker {
@@ -65,18 +66,31 @@ manager::Wanted for_manager(const Images::Wanted& wanted) {
           wanted.digest != Digest::unused};
 }
 
+manager::AccessList read_image_access(const std::string& path, const core::Logger& log) {
+  if (!posix::exists(path)) return {};
+  const auto text = posix::read_file(path);
+  auto list = text.ok() ? core::from_json<manager::AccessList>(*text, {.bytes = text->size()}) : text.error();
+  if (list.ok()) return std::move(*list);
+  LOG(log, warn, "cannot read which namespaces may use the images", {"path", path}, {"error", list.error()});
+  return {};
+}
+
 }  // namespace
 
 // Without an engine, the process that pulls detects a stalled connection itself.
-Images::Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSettings& settings, bool own_store)
+Images::Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSettings& settings, bool own_store,
+               std::string access_file, core::Logger logger)
     : loop_(loop),
       back_end_(back_end),
+      access_file_(std::move(access_file)),
+      log_(std::move(logger)),
       logins_(loop, settings),
       machine_(
           loop, [this](manager::Output& out) { carry_out(out); },
           manager::ImageManager::Settings{
               own_store, settings.remove_images, settings.image_delay,
-              own_store ? core::Duration::zero() : settings.pull_activity_timeout}) {
+              own_store ? core::Duration::zero() : settings.pull_activity_timeout},
+          read_image_access(access_file_, log_)) {
   machine_.tell(core::client::Woke{});
 }
 
@@ -189,7 +203,18 @@ void Images::prune(net::uv::Done<manager::Listing> done) {
   machine_.tell(manager::Prune{});
 }
 
+// After a failure, the next image that a task gets brings another attempt.
+void Images::store_access() {
+  const auto slash = access_file_.rfind('/');
+  const auto stored = posix::replace_file(access_file_.substr(0, slash), access_file_.substr(slash + 1),
+                                          core::to_compact_json(*unstored_access_), true);
+  if (stored.ok()) return unstored_access_.reset();
+  LOG(log_, warn, "cannot store which namespaces may use the images", {"error", stored.error()});
+}
+
 void Images::carry_out(manager::Output& out) {
+  if (out.access) unstored_access_ = *out.access;
+  if (unstored_access_ && (out.access || !out.found.empty())) store_access();
   for (const auto& image : out.used) back_end_.note_use(image.name);
   for (const auto& call : out.calls.started)
     std::visit([&](const auto& request) { begin(call.id, request); }, call.request);
@@ -237,6 +262,7 @@ Images::Say Images::progress_of(core::CallId call) {
 // The task's own login comes first, then that of its namespace, then the node's.
 void Images::log_in(Wanted wanted, const LoggedIn& done) {
   const auto complete = [this, done](Wanted with, const core::Status& asked_servers) {
+    with.has_private_login = has_own_login(with);
     auto found = [done, with, asked_servers](const core::Result<std::optional<Login>>& login) mutable {
       if (!login.ok() && !with.may_lack_login)
         return done(core::Error{core::Errc::denied, "no login for registry " + with.name.registry() + ": " +
@@ -272,7 +298,9 @@ void Images::begin(core::CallId call, const manager::Fetch& request) {
                                                               const core::Status& asked_servers) {
     if (!calls_.contains(call)) return;
     const auto done = [asked_servers, refusal = with.ok() ? login_refusal(*with, is_own) : "",
-                       reply = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
+                       by_login = with.ok() && with->has_private_login,
+                       reply = reply<manager::Image>(call)](core::Result<manager::Image> image) {
+      if (image.ok()) image->by_login = by_login;
       if (image.ok() || image.error().code != core::Errc::denied) return reply(image);
       if (asked_servers.ok()) return reply(core::Error{core::Errc::denied, image.error().detail + refusal});
       reply(core::Error{core::Errc::unavailable, image.error().detail +
@@ -290,6 +318,9 @@ void Images::begin(core::CallId call, const manager::Confirm& request) {
          [this, call, image = request.image](const core::Result<Wanted>& with, const core::Status&) {
            if (!calls_.contains(call)) return;
            if (!with.ok()) return reply<core::Unit>(call)(with.error());
+           if (back_end_.digest_of(image).empty())
+             return reply<core::Unit>(call)(
+                 core::Error{core::Errc::denied, "the node's image is not from this repository"});
            calls_[call] = back_end_.confirm(*with, image, reply<core::Unit>(call));
          });
 }
@@ -329,7 +360,7 @@ void Images::begin(core::CallId call, const manager::Survey&) {
 }
 
 void Images::begin(core::CallId call, const manager::Remove& request) {
-  calls_[call] = back_end_.remove(request, reply<core::Unit>(call));
+  calls_[call] = back_end_.remove(request, reply<manager::Removed>(call));
 }
 
 }  // namespace agent::client::docker

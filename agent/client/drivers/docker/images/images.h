@@ -8,6 +8,7 @@
 #include "agent/client/drivers/docker/images/image_name.h"
 #include "agent/client/drivers/docker/images/logins.h"
 #include "agent/client/drivers/images/export.h"
+#include "core/base/log.h"
 #include "core/client/images/image_manager.h"
 #include "net/uv/pipe.h"
 #include "net/uv/step_driver.h"
@@ -37,6 +38,7 @@ class Images {
     bool may_be_exported = false;  // soon after the pull
     // The user relies on the image's digest in its registry: see manager::Image::doubt.
     enum class Digest { unused, pinned, exported } digest = Digest::unused;
+    bool has_private_login = false;  // for the back end: `login` is the task's or the namespace's
   };
   using Say = std::function<void(const std::string&)>;  // progress messages
   // The image is not removed while a copy of this exists.
@@ -51,12 +53,9 @@ class Images {
     virtual std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) = 0;
     // `wanted.login` is the task's or the node's.
     virtual std::unique_ptr<SetupStep> fetch(const Wanted& wanted, Say progress, Found done) = 0;
-    // For an image that find() has doubted. `wanted.login` is as for fetch().
-    virtual std::unique_ptr<SetupStep> confirm(const Wanted&, const manager::Image&,
-                                               net::uv::Done<core::Unit> done) {
-      done(core::ok_status());
-      return nullptr;
-    }
+    // Asks whether the registry gives the image's digest. `wanted.login` is as for fetch().
+    virtual std::unique_ptr<SetupStep> confirm(const Wanted& wanted, const manager::Image& image,
+                                               net::uv::Done<core::Unit> done) = 0;
     // The image's digest in its registry; empty if it is not from one.
     virtual std::string digest_of(const manager::Image& image) const = 0;
     // Writes the image's blobs. `wanted.login` is as for fetch().
@@ -65,12 +64,14 @@ class Images {
                                             net::uv::Done<core::model::ImageContent> done) = 0;
     virtual manager::Stock survey() const { return {}; }
     virtual std::unique_ptr<SetupStep> remove(const manager::Remove& request,
-                                              net::uv::Done<core::Unit> done) = 0;
+                                              net::uv::Done<manager::Removed> done) = 0;
     virtual void note_use(const std::string& /*name*/) const {}
   };
 
   // `back_end` and `settings` must outlive the object. `own_store`: see ImageManager::Settings.
-  Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSettings& settings, bool own_store);
+  // `access_file` keeps the manager::AccessList.
+  Images(net::uv::Loop& loop, BackEnd& back_end, const config::DockerSettings& settings, bool own_store,
+         std::string access_file, core::Logger logger);
 
   // Destroying the result cancels the wait. The callbacks run in loop turns of their own.
   std::unique_ptr<SetupStep> get(Wanted wanted, Say say, net::uv::Done<Held> done);
@@ -78,6 +79,10 @@ class Images {
   std::unique_ptr<SetupStep> export_image(images::ExportRequest request,
                                           net::uv::Done<images::Exported> done);
   Held hold(manager::Image image);
+  // A container of the namespace has the image, so its task may start again without the registry.
+  void adopt(manager::Image image, std::string ns) {
+    machine_.tell(manager::Adopt{std::move(image), std::move(ns)});
+  }
   manager::Listing list() const { return machine_.machine().with_holders(back_end_.survey().images); }
   // Removes all unused images, and gives their list. Errc::busy during a pull.
   void prune(net::uv::Done<manager::Listing> done);
@@ -91,6 +96,7 @@ class Images {
   };
   std::shared_ptr<manager::Image> released_with(manager::Ticket ticket);
   void carry_out(manager::Output& out);
+  void store_access();
   void begin(core::CallId call, const manager::Find& request);
   void begin(core::CallId call, const manager::Fetch& request);
   void begin(core::CallId call, const manager::FetchCopy& request);
@@ -108,6 +114,9 @@ class Images {
 
   net::uv::Loop& loop_;
   BackEnd& back_end_;
+  std::string access_file_;
+  core::Logger log_;
+  std::optional<manager::AccessList> unstored_access_;
   Logins logins_;
   // The logins in the configuration of tasks, by namespace and repository, for the exports of their images.
   std::map<std::pair<std::string, std::string>, Login> task_logins_;

@@ -116,14 +116,19 @@ ImageStore::ImageStore(net::uv::Loop& loop, Options options, core::Logger logger
       log_(std::move(logger)),
       files_(options_.directory),
       removals_(loop, {.name = "image-removal", .queue_max = 2}),
-      images_(loop, *this, options_.settings, true) {}
+      images_(loop, *this, options_.settings, true, options_.directory + "-access.json", log_) {}
+
+void ImageStore::adopt(const Image& image, const std::string& ns) {
+  namespaces_[image.name].insert(ns);
+  images_.adopt({image.digest, image.name}, ns);
+}
 
 std::unique_ptr<SetupStep> ImageStore::get(Wanted wanted, docker::Images::Say on_progress,
                                            net::uv::Done<Held> done) {
   const auto found = [this, ns = wanted.ns,
                       done = std::move(done)](const core::Result<docker::Images::Held>& held) {
     if (!held.ok()) return done(held.error());
-    note_namespace((*held)->name, ns);
+    namespaces_[(*held)->name].insert(ns);
     const auto both = std::make_shared<std::pair<docker::Images::Held, Image>>(
         *held, core::from_json<Image>((*held)->record).value());
     done(Held(both, &both->second));
@@ -153,6 +158,19 @@ std::unique_ptr<SetupStep> ImageStore::fetch(const Wanted& wanted, docker::Image
   return pull;
 }
 
+// The store has the layers, so a pull of the digest only asks for the manifest.
+std::unique_ptr<SetupStep> ImageStore::confirm(const Wanted& wanted, const docker::manager::Image& image,
+                                               net::uv::Done<core::Unit> done) {
+  auto pinned = wanted;
+  pinned.name.digest = image.id;
+  files_.name_by_digest(full_name(pinned.name));
+  return fetch(
+      pinned, [](const std::string&) {},
+      [done](const core::Result<docker::manager::Image>& pulled) {
+        done(pulled.ok() ? core::ok_status() : pulled.error());
+      });
+}
+
 // The store has only unpacked layers, so the blobs are those that the namespace's pull has retained, or else
 // come from the registry again, with the namespace's login.
 std::unique_ptr<SetupStep> ImageStore::save(const Wanted& wanted, const docker::manager::Image& image,
@@ -180,7 +198,7 @@ docker::manager::Stock ImageStore::survey() const {
 }
 
 std::unique_ptr<SetupStep> ImageStore::remove(const docker::manager::Remove& request,
-                                              net::uv::Done<core::Unit> done) {
+                                              net::uv::Done<docker::manager::Removed> done) {
   auto used = options_.in_use();
   for (const auto& held : request.held) used.push_back(core::from_json<Image>(held.record).value());
   std::set<std::string> kept;
@@ -199,7 +217,7 @@ std::unique_ptr<SetupStep> ImageStore::remove(const docker::manager::Remove& req
                        if (!emptied.ok() && emptied.error().code != Errc::busy)
                          LOG(log, warn, "cannot remove a layer", {"error", emptied.error()});
                      }));
-  done(discarded);
+  discarded.ok() ? done(docker::manager::Removed{}) : done(discarded.error());
   return nullptr;
 }
 

@@ -36,21 +36,23 @@ class ImageStore final : private docker::Images::BackEnd {
   void prune(net::uv::Done<Listing> done) { images_.prune(std::move(done)); }
 
   const Files& files() const { return files_; }
-  // A task of the namespace uses the image.
-  void note_namespace(const std::string& image, const std::string& ns) { namespaces_[image].insert(ns); }
+  // A container of the namespace, which an earlier agent has made, has the image.
+  void adopt(const Image& image, const std::string& ns);
 
  private:
   class Pull;
 
   std::unique_ptr<SetupStep> find(const Wanted& wanted, Found done) override;
   std::unique_ptr<SetupStep> fetch(const Wanted& wanted, docker::Images::Say progress, Found done) override;
+  std::unique_ptr<SetupStep> confirm(const Wanted& wanted, const docker::manager::Image& image,
+                                     net::uv::Done<core::Unit> done) override;
   std::string digest_of(const docker::manager::Image& image) const override { return image.id; }
   std::unique_ptr<SetupStep> save(const Wanted& wanted, const docker::manager::Image& image,
                                   const ExportRequest& request,
                                   net::uv::Done<core::model::ImageContent> done) override;
   docker::manager::Stock survey() const override;
   std::unique_ptr<SetupStep> remove(const docker::manager::Remove& request,
-                                    net::uv::Done<core::Unit> done) override;
+                                    net::uv::Done<docker::manager::Removed> done) override;
   void note_use(const std::string& name) const override { files_.touch(name); }
   core::Result<docker::manager::Image> stored(const std::string& name) const;
 

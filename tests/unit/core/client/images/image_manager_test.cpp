@@ -10,11 +10,13 @@ using namespace core::client::images;
 namespace {
 
 struct Keeping {
-  explicit Keeping(bool own_store = false) : manager({own_store, true, 10s, 1min}) {}
+  explicit Keeping(bool own_store = false, const AccessList& access = {})
+      : manager({own_store, true, 10s, 1min}, access), stored(access) {}
 
   const Output& tell(const Input& input) {
     out = manager.step(input, {now, WallTime{now.time_since_epoch().count()}});
     if (!out.calls.started.empty()) last = out.calls.started.back();
+    if (out.access) stored = *out.access;
     return out;
   }
   const Output& wake() {
@@ -26,8 +28,18 @@ struct Keeping {
   }
   const Output& reply(Result<Response> response) { return tell(Replied{last.id, std::move(response)}); }
   const Output& pulled(const char* id) { return reply(Response(Image{id, "app:latest", true})); }
+  // The node has the image "id" under the name.
+  const Output& find(Ticket ticket, const char* ns, const char* name = "app:1") {
+    tell(Want{ticket, {.name = name, .ns = ns}});
+    return reply(Response(Image{"id", name}));
+  }
+  void pull_for_owner(bool by_login) {
+    tell(Want{1, {.name = "app:1", .from = Wanted::From::registry, .ns = "owner"}});
+    reply(Response(Image{.id = "id", .name = "app:1", .fetched = true, .by_login = by_login}));
+  }
 
   ImageManager manager;
+  AccessList stored;
   Instant now{};
   Output out;
   Call<Request> last;
@@ -135,4 +147,65 @@ TEST_CASE("the own store is not pruned during a pull", "[client][images]") {
             .pruned.at(0)
             .error()
             .code == Errc::busy);
+}
+
+TEST_CASE("an image that came with a login stays with its namespace, also after a restart",
+          "[client][images]") {
+  const bool own_store = GENERATE(false, true);
+  const auto* name = GENERATE("app:1", "app@sha256:1");
+  Keeping before(own_store);
+  before.pull_for_owner(true);
+  Keeping k(own_store, before.stored);
+  CHECK(k.find(1, "owner", name).found.at(0).second.ok());
+  CHECK(k.find(2, "other", name).found.empty());
+  REQUIRE(std::holds_alternative<Confirm>(k.last.request));
+  SECTION("until the registry confirms it to another") {
+    CHECK(k.reply(Response()).found.at(0).second.ok());
+    CHECK(Keeping(own_store, k.stored).find(1, "other", name).found.at(0).second.ok());
+  }
+  SECTION("if the registry refuses") {
+    k.reply(Error{Errc::denied, "status 401"});
+    CHECK(k.reply(Error{Errc::denied, "status 401"}).found.at(0).second.error().code == Errc::denied);
+  }
+  SECTION("if the registry hides it") {
+    k.reply(Error{Errc::not_found, "status 404"});
+    k.reply(Error{Errc::not_found, "status 404"});
+    CHECK_FALSE(k.reply(Response(Image{"id", name})).found.at(0).second.ok());
+  }
+}
+
+TEST_CASE("an engine's answer to the pull of a digest does not unlock a private image", "[client][images]") {
+  Keeping k;
+  k.pull_for_owner(true);
+  k.tell(Want{2, {.name = "app@sha256:1", .from = Wanted::From::registry_only, .ns = "other"}});
+  k.reply(Response(Image{"id", "app@sha256:1", true}));
+  REQUIRE(std::holds_alternative<Confirm>(k.last.request));
+  CHECK_FALSE(k.reply(Error{Errc::denied, "status 401"}).found.at(0).second.ok());
+}
+
+TEST_CASE("an image that came without a login is for all namespaces", "[client][images]") {
+  Keeping k(GENERATE(false, true));
+  k.pull_for_owner(false);
+  CHECK(k.find(2, "other").found.at(0).second.ok());
+}
+
+TEST_CASE("an image of an earlier release stays with the namespaces that run it", "[client][images]") {
+  const bool own_store = GENERATE(false, true);
+  Keeping k(own_store);
+  k.tell(Adopt{{"id", "app:1", false}, "first"});
+  k.tell(Adopt{{"id", "app:1", !own_store}, "second"});
+  CHECK(k.find(1, "first").found.at(0).second.ok());
+  CHECK(k.find(2, "second").found.at(0).second.ok());
+  CHECK(k.find(3, "other").found.empty());
+}
+
+TEST_CASE("the access to an image is forgotten only when the engine no longer has it", "[client][images]") {
+  const bool is_gone = GENERATE(false, true);
+  Keeping k;
+  k.pull_for_owner(true);
+  k.tell(Release{1});
+  k.wake();
+  k.reply(Response(Stock{}));
+  k.reply(Response(is_gone ? Removed{{"id"}} : Removed{}));
+  CHECK(k.stored.empty() == is_gone);
 }

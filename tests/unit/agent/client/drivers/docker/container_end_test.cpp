@@ -17,7 +17,8 @@ struct EndedContainer : Rig {
     REQUIRE(bound.ok());
     agent::config::DockerSettings settings;
     settings.endpoint = "tcp://" + net::uv::to_string(*bound);
-    driver.emplace(t.loop, Docker::docker(), settings, std::vector<std::string>(), kept, core::Logger());
+    driver.emplace(t.loop, Docker::docker(), settings, std::vector<std::string>(), kept, dir.path(),
+                   core::Logger());
   }
   std::unique_ptr<RunningTask> attach(std::uint64_t run) {
     return driver->attach(spec(run), {R"({"ContainerID":"c1"})"}, tell());
