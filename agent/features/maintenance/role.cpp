@@ -8,6 +8,7 @@
 #include "agent/client/client_role.h"
 #include "agent/client/posix.h"
 #include "agent/features/ingress/client/close_proxy.h"
+#include "agent/features/maintenance/package_locks.h"
 #include "agent/features/maintenance/server/uploads.h"
 #include "agent/process/service_manager.h"
 #include "agent/server/server_role.h"
@@ -58,6 +59,7 @@ cm::Host with_disk(cm::Host host, const std::string& folder, const Programs& pro
   host.facts.packaged = programs.is_packaged();
   host.facts.boot = posix::boot_id();
   host.facts.reboot_required = posix::exists("/run/reboot-required");
+  host.installs_packages = package_manager_runs();
   host.facts.has_previous = programs.has_previous();
   return host;
 }
@@ -237,11 +239,15 @@ void MaintenanceRole::start(const Maintainer::InstallPackage&, const Done<core::
 }
 
 void MaintenanceRole::start(const Maintainer::CloseProxy& close, const Done<core::Unit>& done) {
+  if (close.time == core::Duration::zero()) package_locks_.clear();  // no reboot comes
   if (parts_.client == nullptr) return done(core::Unit{});
   client::close_proxy(parts_.client->node(), close.time, [done] { done(core::Unit{}); });
 }
 
 void MaintenanceRole::start(const Maintainer::Reboot&, const Done<core::Unit>& done) {
+  auto locks = lock_packages();
+  if (!locks.ok()) return done(locks.error());
+  package_locks_ = std::move(*locks);
   LOG(log_, warn, "rebooting this machine, as `nomad cluster reboot` has asked");
   in_worker(reboot_machine, done);
 }

@@ -55,7 +55,8 @@ class MaintenanceRole final : public FeatureRole {
   Programs programs_;
   bool is_on_trial_ = programs_.runs_next();
   std::string obstacle_;
-  std::optional<net::uv::Worker> worker_;  // from its first use
+  std::vector<net::uv::Descriptor> package_locks_;  // from the reboot until the agent ends
+  std::optional<net::uv::Worker> worker_;           // from its first use
   net::uv::StepDriver<Maintainer> machine_;
   net::uv::Lifetime lifetime_;
 };

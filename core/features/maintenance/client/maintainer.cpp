@@ -66,6 +66,9 @@ void Maintainer::on_reply(const Replied& reply, Instant now) {
   calling_ = false;
   const auto request = std::move(requests_.front());
   requests_.pop_front();
+  if (std::holds_alternative<Reboot>(request) && !reply.result.ok() &&
+      reply.result.error().code == Errc::busy)
+    rebooting_.clear();
   if (!reply.result.ok()) return on_failure(reply.result.error(), now);
   if (std::holds_alternative<Observe>(request)) return on_host(*reply.as<Host>(), now);
   if (std::holds_alternative<AskOrder>(request)) return on_order(*reply.as<Order>(), now);
@@ -92,14 +95,17 @@ void Maintainer::on_host(Host host, Instant now) {
 
 // An order counts only for the status that it was made for.
 void Maintainer::on_order(const Order& order, Instant now) {
-  const auto status = status_of(host_);
-  if (!closing_.empty() && (closing_ != order.id() || closing_ == status.failed_order)) {
+  auto status = status_of(host_);
+  // A reboot would leave packages half installed. The proxy stays open while it waits.
+  const bool waits = order.verb == Verb::reboot && host_.installs_packages && rebooting_ != order.id();
+  status.awaits_packages = waits && order.level >= kLevel7;
+  if (!closing_.empty() && (closing_ != order.id() || closing_ == status.failed_order || waits)) {
     closing_.clear();
     return void(requests_.emplace_back(CloseProxy{}));
   }
   if (order.known != status.digest())
     requests_ = {Report{status}};
-  else if (host_.announced && order.id() != status.failed_order && !due_)
+  else if (host_.announced && order.id() != status.failed_order && !due_ && !waits)
     follow(order);
   if (!host_.announced) requests_.emplace_back(NoteAnnounced{});
   if (requests_.empty())

@@ -41,7 +41,8 @@ struct Host {
   Journal journal = {};
   bool has_next = false;  // a new program lies beside the installed one
   bool runs_next = false;
-  std::string last_words = {};  // of the last agent on trial
+  std::string last_words = {};     // of the last agent on trial
+  bool installs_packages = false;  // a package manager runs
 };
 MachineStatus status_of(const Host& host);
 
@@ -79,7 +80,7 @@ class Maintainer {
   struct CloseProxy {
     Duration time = {};
   };
-  struct Reboot {};
+  struct Reboot {};  // Errc::busy: a package manager runs. Otherwise none can start until the machine is down
   // All but those named are answered by Unit.
   using Request = std::variant<Observe, AskOrder, Report, NoteAnnounced, Save, Prepare, Restart, Install,
                                RestorePrevious, DeletePrograms, InstallPackage, CloseProxy, Reboot>;

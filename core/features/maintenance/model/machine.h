@@ -64,6 +64,7 @@ struct MachineStatus {
   std::string next_release = {};
   bool has_previous = false;  // the program from before the procedure is kept
   std::string failed_order = {}, failure = {};
+  bool awaits_packages = false;  // its reboot waits for a package manager
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &MachineStatus::name);
@@ -82,6 +83,7 @@ struct MachineStatus {
     visit("HasPrevious", &MachineStatus::has_previous);
     visit("FailedOrder", &MachineStatus::failed_order);
     visit("Failure", &MachineStatus::failure);
+    visit("AwaitsPackages", &MachineStatus::awaits_packages, kLevel7, kOmittedIfUnused);
   }
   std::string id() const { return machine_id(node, server); }
   std::string digest() const;

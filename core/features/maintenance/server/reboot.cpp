@@ -131,7 +131,8 @@ class Reboot final : Conductor {
   NextStep await_boot(const MachineStatus& status) {
     if (status.boot != machine().boot) return enter(Step::recovering);
     const auto failure = campaign_.failure_of(status, Verb::reboot);
-    return failure.empty() ? await(status.name + " is not back") : give_up(failure);
+    if (!failure.empty()) return give_up(failure);
+    return await(status.name + (status.awaits_packages ? " is installing packages" : " is not back"));
   }
 
   // Crowded replicas are no reason to call the reboot failed; `doctor` names them.
