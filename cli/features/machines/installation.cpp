@@ -2,6 +2,7 @@
 #include "cli/features/machines/installation.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -21,8 +22,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr core::Duration kReadyWithin = std::chrono::seconds(40),
-                         kReadyPollInterval = std::chrono::milliseconds(25);
+using core::server::StartWatch;
+
+constexpr core::Duration kLockWithin = std::chrono::seconds(40),
+                         kReadyPollInterval = std::chrono::milliseconds(25),
+                         kCatchUpShownEvery = std::chrono::seconds(5);
 
 bool is_there(const fs::path& path) { return ::access(path.c_str(), F_OK) == 0; }
 
@@ -31,6 +35,15 @@ std::vector<fs::path> entries_of(const fs::path& directory) {
   std::error_code failed;
   for (fs::directory_iterator at(directory, failed), end; !failed && at != end; at.increment(failed))
     out.push_back(*at);
+  return out;
+}
+
+std::uint64_t bytes_below(const fs::path& directory) {
+  std::uint64_t out = 0;
+  std::error_code failed, gone;
+  for (fs::recursive_directory_iterator at(directory, failed), end; !failed && at != end;
+       at.increment(failed))
+    if (const auto size = at->file_size(gone); !gone) out += size;
   return out;
 }
 
@@ -144,9 +157,7 @@ core::Status Installation::begin() {
     return core::Error{core::Errc::in_use, "Another command is setting up " + settings_.string()};
   TRY(check_unused());
   catch_signals();
-  TRY(write_whole(
-      marker(), "The next `nomad cluster init` or `join` deletes what an interrupted one has made.\n", 0644));
-  undoes_ = true;
+  TRY(write_marker());
   TRY(make_directory(settings_ / "tls", 0755, made_));
   return make_directory(data_, 0711, made_);
 }
@@ -189,11 +200,11 @@ core::Status Installation::check_restart() const {
 
 // If this is interrupted, the cluster still refuses the old certificate, so the next `cluster join` repeats
 // it.
-core::Status Installation::replace_identity(const Machine& machine, const std::string& node_pool,
-                                            const std::string& data_dir) {
+core::Result<bool> Installation::replace_identity(const Machine& machine, const std::string& node_pool,
+                                                  const std::string& data_dir) {
   TRY(stop_agent(settings_, false));
   // Wait for the lock. A command that ran the agent in the foreground holds it, and exits with the agent.
-  const auto end = call_.context.now() + kReadyWithin;
+  const auto end = call_.context.now() + kLockWithin;
   TRY(poll_progress(kReadyPollInterval, [&]() -> core::Result<bool> {
     if (lock_ < 0) lock_ = lock_directory(settings_);
     if (lock_ >= 0 || call_.context.now() < end) return lock_ >= 0;
@@ -214,8 +225,11 @@ core::Status Installation::replace_identity(const Machine& machine, const std::s
   TRY(write_join_file(servers, node_pool));
   TRY(write_keys(machine));
   made_.clear();
-  TRY(start(machine, "`nomad cluster leave` resets this machine for a new join."));
-  return launcher_->keep();
+  const std::string cause = "`nomad cluster leave` resets this machine for a new join.";
+  if (machine.server) return start_joining_server(machine, cause);
+  TRY(start(machine, cause));
+  TRY(launcher_->keep());
+  return true;
 }
 
 core::Status Installation::write(const Machine& machine) {
@@ -234,28 +248,83 @@ core::Error Installation::with_log(const std::string& text) {
 core::Status Installation::start(const Machine& machine, const std::string& cause) {
   if (const auto started = launcher_->start(); !started.ok())
     return with_log("The agent did not start: " + started.error().detail);
-  return await_ready(machine, cause);
+  StartWatch watch(call_.context.now());
+  return await_ready(machine, cause, watch);
 }
 
-core::Status Installation::await_ready(const Machine& machine, const std::string& cause) {
+// The marker goes first: if this command is killed, the next one must not delete the state of a voter.
+core::Result<bool> Installation::start_joining_server(const Machine& machine, const std::string& cause) {
+  const bool is_new = undoes_;
+  if (is_new) TRY(remove_marker());
+  StartWatch watch(call_.context.now());
+  auto ready = launcher_->start();
+  if (!ready.ok()) ready = with_log("The agent did not start: " + ready.error().detail);
+  if (const auto kept = ready.ok() ? launcher_->keep() : core::ok_status(); !kept.ok())
+    call_.err("Warning: the agent will not start at the next boot: " + kept.error().detail);
+  if (ready.ok()) ready = await_ready(machine, cause, watch);
+  if (!ready.ok() && !watch.may_vote(call_.context.now())) {
+    if (is_new) TRY(write_marker());
+    return ready.error();
+  }
+  made_.clear();
+  return ready.ok() ? core::Result<bool>(true) : leave_running(ready.error());
+}
+
+// In the foreground the agent ends with this command, so the command stays.
+core::Result<bool> Installation::leave_running(const core::Error& why) {
+  const bool runs = launcher_->runs();
+  const auto text = fmt::format(
+      "{}\nThis server may be a voter already, so {}. To take it out, run `nomad cluster remove` on another "
+      "machine, and then `nomad cluster leave` here.",
+      why.detail,
+      runs ? "its agent keeps running" : "its files stay. Repeat this command to start its agent");
+  if (!runs || !call_.has("foreground")) return core::Error{why.code, text};
+  call_.err(text + (drop_interrupt() ? " Another Ctrl-C stops the agent." : ""));
+  return false;
+}
+
+core::Status Installation::await_ready(const Machine& machine, const std::string& cause, StartWatch& watch) {
   TRY(const auto api, own_api(machine, ""));
-  const auto end = call_.context.now() + kReadyWithin;
+  auto show_at = call_.context.now() + kCatchUpShownEvery;
   return poll_progress(kReadyPollInterval, [&]() -> core::Result<bool> {
-    if (call_.context.now() >= end)
-      return with_log("The agent is not ready after " + core::format_duration(kReadyWithin) + ". " + cause);
-    if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};
+    const auto asked = call_.context.now();
     const auto reply = api.get("/v1/cluster");
-    if (!reply.ok() && !launcher_->runs()) return with_log("The agent has ended.");
     core::server::ClusterInfo info;
-    return reply.ok() && core::decode(reply->body.root(), info).ok() && info.ready;
+    if (reply.ok() && core::decode(reply->body.root(), info).ok()) {
+      if (info.ready && !(undoes_ && interrupted())) return true;
+      const auto bytes = info.catch_up ? bytes_below(data_ / "server") : 0;
+      watch.observe(info.catch_up, bytes, asked);
+      if (info.catch_up && !info.catch_up->done && asked >= show_at) {
+        show_at = asked + kCatchUpShownEvery;
+        call_.say(fmt::format("The server is catching up: {} MiB on disk, at index {}", bytes >> 20,
+                              info.catch_up->index));
+      }
+    }
+    if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};
+    if (!reply.ok() && !launcher_->runs()) return with_log("The agent has ended.");
+    if (!watch.is_stalled(asked)) return false;
+    return with_log("The agent is not ready, and has made no progress for " +
+                    core::format_duration(StartWatch::kStalledAfter) + ". " + cause);
   });
+}
+
+core::Status Installation::write_marker() {
+  TRY(write_whole(
+      marker(), "The next `nomad cluster init` or `join` deletes what an interrupted one has made.\n", 0644));
+  undoes_ = true;
+  return core::ok_status();
+}
+
+core::Status Installation::remove_marker() {
+  if (::unlink(marker().c_str()) != 0 || ::fsync(lock_) != 0)
+    return core::Error{core::Errc::io, "Cannot delete " + marker().string() + ": " + std::strerror(errno)};
+  undoes_ = false;
+  return core::ok_status();
 }
 
 core::Status Installation::commit() {
   TRY(launcher_->keep());
-  if (::unlink(marker().c_str()) != 0 || ::fsync(lock_) != 0)
-    return core::Error{core::Errc::io, "Cannot delete " + marker().string() + ": " + std::strerror(errno)};
-  undoes_ = false;
+  TRY(remove_marker());
   made_.clear();
   return core::ok_status();
 }

@@ -10,6 +10,7 @@
 
 #include "cli/features/machines/launcher.h"
 #include "cli/features/machines/machine.h"
+#include "core/features/machines/membership/start_watch.h"
 
 namespace cli::enroll {
 
@@ -33,8 +34,9 @@ class Installation {
   bool agent_is_running() const { return agent_runs(settings_); }
   // Stops that agent, gives the machine a new certificate, and starts the agent again. The configuration and
   // the client's state stay, so the node and its volumes come back. A server starts without its old state.
-  core::Status replace_identity(const Machine& machine, const std::string& node_pool,
-                                const std::string& data_dir);
+  // Returns as start_joining_server() does.
+  core::Result<bool> replace_identity(const Machine& machine, const std::string& node_pool,
+                                      const std::string& data_dir);
   // Whether replace_identity() could start an agent. Changes nothing.
   core::Status check_restart() const;
   std::string settings() const { return settings_; }
@@ -48,7 +50,10 @@ class Installation {
   // Starts the agent, and waits until it is ready. `cause`: the likely reason if the agent runs but is not
   // ready.
   core::Status start(const Machine& machine, const std::string& cause);
-  core::Status await_ready(const Machine& machine, const std::string& cause);
+  // The same for a server that joins a cluster, followed by commit(). The leader may make it a voter at any
+  // moment, so nothing is undone unless the server is known to be still outside. Returns false if it is not
+  // ready, but goes on in the foreground.
+  core::Result<bool> start_joining_server(const Machine& machine, const std::string& cause);
   core::Status commit();
   // The last step of each command. Returns as Launcher::follow() does.
   int follow();
@@ -61,6 +66,10 @@ class Installation {
   void give_permissions() const;
   core::Status write_join_file(std::string text, const std::string& node_pool) const;
   core::Status write_keys(const Machine& machine);
+  core::Status await_ready(const Machine& machine, const std::string& cause, core::server::StartWatch& watch);
+  core::Result<bool> leave_running(const core::Error& why);
+  core::Status write_marker();
+  core::Status remove_marker();
   core::Error with_log(const std::string& text);
   void undo();
 

@@ -120,15 +120,19 @@ core::Result<std::string> request_admission(const Call& call, const Contact& ser
   return std::move(admission.node_pool);
 }
 
-void announce_join(const Call& call, const TicketText& ticket, const Contact& found, Machine& machine) {
+core::Result<int> finish_join(const Call& call, const TicketText& ticket, const Contact& found,
+                              Machine& machine, Installation& installation, bool is_ready) {
   const auto address =
       machine.server ? machine.address() : core::join_host_port(found.server.host, found.server.port);
   machine.servers = ticket.servers;
   if (const auto stored = store_context(call, machine, address, ""); !stored.ok())
     call.err("Warning: no context was stored: " + stored.error().detail);
-  call.say(fmt::format(
-      "{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set -token <token>",
-      machine.name, core::to_word(ticket.role), machine.ip));
+  if (is_ready)
+    call.say(
+        fmt::format("{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set "
+                    "-token <token>",
+                    machine.name, core::to_word(ticket.role), machine.ip));
+  return installation.follow();
 }
 
 // A file may hold two authorities while the cluster replaces its own.
@@ -169,9 +173,8 @@ core::Result<int> join_with_new_key(const Call& call, const TicketText& ticket, 
   const auto node_pool = request_admission(call, found, ticket, machine);
   if (!node_pool.ok()) return core::Error{node_pool.error().code, why + ". " + node_pool.error().detail};
   call.say(why + ". It gets a new certificate, and keeps its configuration and its volumes.");
-  TRY(installation.replace_identity(machine, *node_pool, setup.data_dir));
-  announce_join(call, ticket, found, machine);
-  return installation.follow();
+  TRY(const bool is_ready, installation.replace_identity(machine, *node_pool, setup.data_dir));
+  return finish_join(call, ticket, found, machine, installation, is_ready);
 }
 
 core::Result<int> join_again(const Call& call, const TicketText& ticket, Installation& installation) {
@@ -211,13 +214,15 @@ core::Result<int> join_cluster(Call& call) {
   TRY(const auto node_pool, request_admission(call, found, ticket, machine));
   TRY(installation.write_node_pool(node_pool));
   TRY(installation.write(machine));
-  TRY(installation.start(
-      machine, server ? fmt::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",
-                                    machine.ip, machine.port + 1, machine.port + 2)
-                      : "The servers may have no leader."));
+  if (server) {
+    const auto cause = fmt::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",
+                                   machine.ip, machine.port + 1, machine.port + 2);
+    TRY(const bool is_ready, installation.start_joining_server(machine, cause));
+    return finish_join(call, ticket, found, machine, installation, is_ready);
+  }
+  TRY(installation.start(machine, "The servers may have no leader."));
   TRY(installation.commit());
-  announce_join(call, ticket, found, machine);
-  return installation.follow();
+  return finish_join(call, ticket, found, machine, installation, true);
 }
 
 }  // namespace
@@ -226,20 +231,20 @@ core::Result<int> join_cluster(Call& call) {
 namespace cli {
 
 Commands cluster_join_commands() {
-  return {
-      {{"cluster join",
-        "Adds this machine to a cluster",
-        {"ticket"},
-        enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
-        "Adds this machine to a cluster. Verifies the cluster with the join ticket, gets a certificate "
-        "for a private key that stays on this machine, writes a configuration and starts the agent. "
-        "\"-\" reads the ticket from standard input. A "
-        "failed run leaves nothing behind. On a member, a repeated run only starts the agent. A machine that "
-        "was removed, or whose certificate has expired, gets a new certificate and keeps its volumes.",
-        {},
-        {},
-        Asks::no_agent},
-       enroll::join_cluster}};
+  return {{{"cluster join",
+            "Adds this machine to a cluster",
+            {"ticket"},
+            enroll::with_machine_flags({flag("server", "Join as a server, with a server's ticket.")}),
+            "Adds this machine to a cluster. Verifies the cluster with the join ticket, gets a certificate "
+            "for a private key that stays on this machine, writes a configuration and starts the agent. "
+            "\"-\" reads the ticket from standard input. A "
+            "failed run leaves nothing behind, except a server that may be a voter already. On a member, a "
+            "repeated run only starts the agent. A machine that "
+            "was removed, or whose certificate has expired, gets a new certificate and keeps its volumes.",
+            {},
+            {},
+            Asks::no_agent},
+           enroll::join_cluster}};
 }
 
 }  // namespace cli

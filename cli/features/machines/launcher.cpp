@@ -285,4 +285,10 @@ void catch_signals() {
 
 bool interrupted() { return caught_signal != 0; }
 
+bool drop_interrupt() {
+  if (caught_signal != SIGINT) return false;
+  caught_signal = 0;
+  return true;
+}
+
 }  // namespace cli::enroll

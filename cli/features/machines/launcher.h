@@ -39,5 +39,7 @@ bool agent_runs(const std::string& configuration);
 // on.
 void catch_signals();
 bool interrupted();
+// Keeps follow() from passing on a SIGINT that has come. Returns false if none has.
+bool drop_interrupt();
 
 }  // namespace cli::enroll

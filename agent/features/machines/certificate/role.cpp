@@ -35,6 +35,9 @@ core::server::ClusterInfo CertificateRole::cluster_info() const {
               (parts_.server == nullptr || parts_.server->has_leader()) &&
               (!config.tls.auto_renew || renewal_.listed());
   if (parts_.server == nullptr) return out;
+  if (const auto& server = *parts_.server; !out.ready && (server.has_leader() || !server.unformed()))
+    out.catch_up = {
+        .index = server.state()->index().value, .loading = server.loading(), .done = renewal_.listed()};
   out.authority = parts_.server->feature_roles().get<server::EnrollmentRole>().authority->certificate();
   out.rpc_port = static_cast<std::uint64_t>(config.ports.rpc);
   out.gossip_port = static_cast<std::uint64_t>(config.ports.serf);

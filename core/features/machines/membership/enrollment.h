@@ -15,6 +15,7 @@
 #include "core/base/fields.h"
 #include "core/base/result.h"
 #include "core/base/time.h"
+#include "core/features/machines/membership/start_watch.h"
 #include "core/features/machines/model/event_members.h"
 #include "core/model/log/event.h"
 #include "core/model/view.h"
@@ -47,6 +48,7 @@ struct ClusterInfo {
   Timestamp time;
   bool ready = false;  // its server has a leader, and its client is registered
   std::uint64_t rpc_port = 0, gossip_port = 0;
+  std::optional<CatchUp> catch_up = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Region", &ClusterInfo::region);
@@ -55,6 +57,7 @@ struct ClusterInfo {
     visit("Ready", &ClusterInfo::ready);
     visit("RPCPort", &ClusterInfo::rpc_port);
     visit("GossipPort", &ClusterInfo::gossip_port);
+    visit("CatchUp", &ClusterInfo::catch_up, kLevel7, kOmittedIfUnused);
   }
 };
 

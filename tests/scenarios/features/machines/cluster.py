@@ -142,8 +142,9 @@ def refusals(results: Results) -> None:
         results.equal(f'whether files are left after {number.name}', bool(two.files()), number == signal.SIGKILL)
     host.until('its agent has ended', lambda: not host.shell(f'cat /proc/{agent}/cmdline 2>/dev/null || true'))
     two.ok('iptables -F')
-    two.run('nomad cluster init -foreground -port 0')
-    results.equal('the files after the next command', two.ok('find /etc/nomad.d /var/lib/nomad -type f 2>/dev/null || true'), '')
+    results.check('cluster.unfinished' not in two.files(), 'the next command would delete a server that may vote')
+    two.ok('nomad cluster leave')
+    results.equal('the files after `cluster leave`', two.ok('find /etc/nomad.d /var/lib/nomad -type f 2>/dev/null || true'), '')
     one.ok('nomad cluster remove stuck')
     short = one.ok('nomad cluster ticket -ttl 1s')
     host.until('it has expired', lambda: ' ago' in one.ok('nomad cluster ticket -list'))
@@ -184,6 +185,20 @@ def refusals(results: Results) -> None:
     results.check('certificate' in one.run(f'NOMAD_ADDR=https://{other.ip}:4646 nomad status')[1], 'the context was used for another address')
     one.ok(f'nomad context set -address https://{other.ip}:4646 -ca-cert {other.home}/etc/nomad.d/tls/ca.pem -token {other.token()} other')
     results.check('other' in one.ok('nomad context use other >/dev/null; nomad node status'), 'the context was not switched')
+
+    # Ctrl-C does not end a server that the leader has reached. This one gets too few bytes to catch up.
+    other.ok('for n in 1 2 3 4 5 6; do nomad var put -out none big/$n text=$(head -c 45000 /dev/urandom | base64 -w0); done')
+    slow = Machine('slow', 4)
+    slow.ok('iptables -A INPUT -i eth0 -p tcp --dport 4647 -m connbytes --connbytes 100000 --connbytes-dir original --connbytes-mode bytes -j DROP')
+    joining = host.start('slow', *slow.words('exec ' + other.ok('nomad cluster ticket -server').strip().replace('join', 'join -foreground', 1)))
+    host.until('its progress is shown', lambda: 'is catching up' in (host.WORK / 'slow.log').read_text())
+    joining.send_signal(signal.SIGINT)
+    host.until('the command has stopped waiting', lambda: 'its agent keeps running' in (host.WORK / 'slow.log').read_text())
+    slow.ok('iptables -F')
+    host.until('it catches up', lambda: '"Ready":true' in slow.run('curl -sk https://localhost:4646/v1/cluster')[1])
+
+    slow.ok('ip -4 route flush default; ip address add fd00::4/64 dev eth0 nodad; ip -6 route add default via fd00::1')
+    results.check('slow: it has only IPv6' in (said := other.run('nomad doctor')[1]), said)
 
 
 def renewal(results: Results) -> None:
