@@ -20,6 +20,7 @@
 #include "core/base/version.h"
 #include "net/tls/certificates.h"
 #include "net/uv/addresses/dial.h"
+#include "net/uv/addresses/interfaces.h"
 
 namespace agent {
 namespace {
@@ -38,6 +39,12 @@ std::string cgroup_fault() {
   if (!tree.can_limit()) return "no control groups with the memory and cpu controllers are mounted";
   const auto& path = tree.v2() ? tree.unified : tree.legacy.at("memory");
   return ::access(path.c_str(), W_OK) == 0 ? "" : path + " is not writable";
+}
+
+// The IPv4 addresses of bridges and tunnels lead nowhere, so the routes decide.
+bool has_only_ipv6() {
+  const auto routes = net::uv::routes();
+  return routes.v6 && !routes.v4;
 }
 
 }  // namespace
@@ -70,6 +77,7 @@ core::server::AgentFacts facts_of(const config::Config& config) {
   if (out.client) {
     out.cgroups = cgroup_fault();
     out.packages = missing_packages();
+    out.only_ipv6 = has_only_ipv6();
     out.unusable = unusable_programs();
   }
   return out;

@@ -168,7 +168,7 @@ class Examination {
                              "Part them, without a failed request: nomad system rebalance -apply"});
   }
 
-  // What a loss would cost is no fault, so it stays out of the exit code.
+  // An outage, or the loss of recent writes, is no fault, so it stays out of the exit code.
   void add_loss(LossFinding loss) {
     findings_.push_back({kLossCheck, Verdict::ok, loss.sentence()});
     losses_.push_back(std::move(loss));
@@ -203,7 +203,7 @@ class Examination {
       if (answer->omitted > 0)
         add_loss({LossFinding::Kind::unknown, node.name,
                   "jobs or volumes that the token may not read are affected"});
-      if (losses_.size() == before)
+      if (losses_.size() == before && answer->losses->volumes.empty())
         add_loss({LossFinding::Kind::harmless, node.name, "no service stops, and no host volume is lost"});
       for (const auto& job : answer->losses->jobs) warn_of_surprises(node, job);
     }
@@ -224,7 +224,14 @@ class Examination {
         // A node that has just died would cost a timeout for each volume.
         left = size.ok() || size.error().code == core::Errc::not_found ? left - 1 : 0;
       }
-      add_loss({LossFinding::Kind::data, node.name, volume.text(facts_.now, shown)});
+      const LossFinding loss{LossFinding::Kind::data, node.name, volume.text(facts_.now, shown)};
+      if (volume.copy || volume.pinned)
+        add_loss(loss);
+      else
+        findings_.push_back(
+            {kLossCheck, Verdict::warning, loss.sentence(),
+             "Give the volume a backup or a standby: x-backup or x-standby in a Compose file, "
+             "or a backup or standby block in the volume's file."});
     }
     if (losses.proxy) add_loss({LossFinding::Kind::outage, node.name, core::server::kProxyLossText});
   }

@@ -111,11 +111,12 @@ def lists(shell: Shell) -> None:
     shell.shows('volume status', r'^made .* one +ready +3\.\d MiB +none$', r'^saved .* one .* backup, \w+ ago \(in doubt\)$', lacks='CSI')
     shell.shows('volume status saved', r'^Node += one$', r'^Other Copy += backup \w{8}, .* \(lost with the node')
     code = shell.run('doctor')[0]
-    shell.shows('doctor', r'(?s)^(failure|warning) .*^risk +data +without one: volume made \(3\.\d MiB\) loses all data.*^risk +outage +without one: job site',
+    shell.shows('doctor', r'(?s)^warning +loss +without one: volume made \(3\.\d MiB\) loses all data.*^risk +outage +without one: job site',
                 r'^ok +servers +1 voting', r'^ok +.*clocks, disk.*-verbose', lacks=r'^ok .*los[es]|^ok +clocks ', code=code)
     shell.shows('doctor -verbose', r'^ok +clocks ', r'^risk +data ', lacks=r'^ok .*loses', code=code)
-    losses = [one['Verdict'] for one in json.loads(shell.run('doctor -json', ('stdout',))[1])['Findings'] if one['Check'] == 'loss']
-    shell.count.check('the JSON of doctor on a terminal', [] if set(losses) == {'ok'} else [losses])
+    losses = [(one['Verdict'], 'loses all data' in one['Text']) for one in json.loads(shell.run('doctor -json', ('stdout',))[1])['Findings']
+              if one['Check'] == 'loss']
+    shell.count.check('the JSON of doctor on a terminal', [] if set(losses) == {('ok', False), ('warning', True)} else [losses])
     for verb in ('ps', 'ps -a', 'images', 'top', 'stats --no-stream', 'logs'):
         shell.shows(f'compose -p notes {verb}', r'\AProject "notes" is not running; .*\n\Z')
 
@@ -140,7 +141,7 @@ def pipes(shell: Shell) -> None:
     def lines(line: str, program: str) -> list[str]:
         code, _, text = shell.run(line, program=program)
         if line == 'doctor':  # its other checks have grown since
-            text = '\n'.join(one for one in text.splitlines() if re.match(r'Verdict|\w+ +(loss|clocks) ', one))
+            text = '\n'.join(one for one in text.splitlines() if re.match(r'Verdict|\w+ +(loss|clocks) ', one) and 'loses all data' not in one)
         if line == 'help':
             text = '\n'.join(re.findall(r'^\w.*:$|^    (?:run|stop|status|acl|compose|why) ', text, re.M))
         return [*(' '.join(CHANGING.sub('N', one).split()) for one in text.splitlines()), f'exit {code}']

@@ -148,6 +148,11 @@ Findings examine_machine(const AgentFacts& facts) {
   for (const auto& fault : facts.unusable)
     out.push_back({"packages", Verdict::warning, here + fault,
                    "Install a version that works; one in /usr/local/bin comes first."});
+  if (facts.only_ipv6)
+    out.push_back(
+        {"network", Verdict::warning,
+         here + "it has only IPv6, so containers, which have IPv4, reach nothing outside the cluster",
+         "Give the machine an IPv4 address with a default route; a private one behind NAT will do."});
   for (const auto& port : facts.closed_ports)
     out.push_back({"ports", Verdict::failure, facts.name + " does not reach " + port,
                    "Between servers, open the RPC port for TCP and the gossip port for TCP and UDP."});

@@ -32,6 +32,7 @@ struct AgentFacts {
   std::vector<std::string> duplicates;    // from the leader: recent_duplicates()
   std::vector<std::string> unusable;      // a sentence for each program of a client that fails its trial
   std::string wrong_address;  // a sentence if a server without a leader advertises a foreign address
+  bool only_ipv6 = false;     // a client reaches other machines only by IPv6
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Name", &AgentFacts::name);
@@ -53,6 +54,7 @@ struct AgentFacts {
     visit("Duplicates", &AgentFacts::duplicates);
     visit("UnusablePrograms", &AgentFacts::unusable);
     visit("WrongAddress", &AgentFacts::wrong_address);
+    visit("OnlyIPv6", &AgentFacts::only_ipv6);
   }
 };
 

@@ -103,6 +103,7 @@ TEST_CASE("each fault of a cluster is the doctor's first finding") {
   CHECK(with(facts.open_http, "open") == "security failure");
   CHECK(with(facts.packages, {"git"}) == "packages warning");
   CHECK(with(facts.unusable, {"restic is too old"}) == "packages warning");
+  CHECK(with(facts.only_ipv6, true) == "network warning");
   CHECK(with(facts.disk_bytes, 1 << 30) == "disk failure");
   facts.certificate_issued = {kNow + -300 * 24h};
   CHECK(with(facts.certificate_expires, {kNow + 65 * 24h}) == "ok");
