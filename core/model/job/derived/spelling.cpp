@@ -2,6 +2,7 @@
 #include "core/model/job/derived/spelling.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "core/model/job/connect/connect.h"
 #include "core/model/job/connect/consul_identity.h"
@@ -21,8 +22,17 @@ bool is_empty_member(json::Value value) {
   return std::ranges::find(kEmpty, value.text()) != kEmpty.end();
 }
 
+// HashiCorp's servers store 8080 as 8080.0.
+void write_number(json::Writer& w, json::Value value) {
+  constexpr double kExactBelow = 0x1p53;
+  const auto number = value.number();
+  if (std::abs(number) >= kExactBelow) return w.raw(value.text());
+  number == std::trunc(number) ? w.int64(static_cast<std::int64_t>(number)) : w.number(number);
+}
+
 void write_sorted(json::Writer& w, json::Value value, EmptyMembers empty) {
   if (value.kind() == json::Kind::string) return w.string(value.string());
+  if (value.kind() == json::Kind::number) return write_number(w, value);
   if (value.kind() == json::Kind::array) {
     w.begin_array();
     for (std::size_t i = 0; i < value.size(); ++i) write_sorted(w, value.element(i), empty);
@@ -119,8 +129,7 @@ void normalize_networks(std::vector<NetworkResource>& networks) {
 
 void normalize_resources(Resources& resources) {
   normalize_networks(resources.networks);
-  if (!resources.devices.filled()) resources.devices = {};
-  resources.devices = reencoded<std::vector<DeviceRequest>>(resources.devices);
+  if (const auto devices = device_requests(resources); devices.ok()) resources.devices = {to_json(*devices)};
 }
 
 void normalize_gateway(Gateway& gateway) {

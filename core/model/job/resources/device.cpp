@@ -8,6 +8,15 @@ Result<std::vector<DeviceRequest>> device_requests(const Resources& resources) {
   if (!resources.devices.filled()) return out;
   TRY(const auto document, json::parse(resources.devices.text));
   TRY(core::decode(document.root(), out));
+  // canonicalize() does not reach these rules, which are kept as JSON.
+  const auto set_operands = [](auto& rules) {
+    for (auto& rule : rules)
+      if (rule.operand.empty()) rule.operand = "=";
+  };
+  for (auto& request : out) {
+    set_operands(request.constraints);
+    set_operands(request.affinities);
+  }
   return out;
 }
 

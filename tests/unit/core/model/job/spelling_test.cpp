@@ -13,9 +13,9 @@ constexpr const char* kOwnSpelling = R"({"ID":"web","TaskGroups":[{"Name":"g","C
   "Networks":[{"DNS":{"Servers":["10.0.0.1"]},"DynamicPorts":[{"Label":"http"}]}],
   "Volumes":{"v":{"Type":"csi","MountOptions":{"FSType":"ext4"}}},
   "Services":[{"Name":"s","Connect":{"Native":true},"Checks":[{"CheckRestart":{"Limit":2}}]}],
-  "Tasks":[{"Name":"t","Config":{"labels":[{"b":"<","a":"1"}]},"Vault":{"Role":"r"},"Consul":{},
+  "Tasks":[{"Name":"t","Config":{"n":8,"labels":[{"b":"<","a":"1"}]},"Vault":{"Role":"r"},"Consul":{},
     "Artifacts":[{"GetterSource":"https://a/b"}],"CSIPluginConfig":{"ID":"p","Type":"node"},
-    "Resources":{"Devices":[{"Name":"gpu"}]}}]}]})";
+    "Resources":{"Devices":[{"Name":"gpu","Affinities":[{"Operand":""}]}]}}]}]})";
 constexpr const char* kCommandSpelling = R"({"ID":"web","TaskGroups":[{"Name":"g",
   "Consul":{"Namespace":"","Cluster":"","Partition":""},
   "Scaling":{"Min":null,"Max":3,"Policy":null,"Enabled":null,"Type":"horizontal","ID":""},
@@ -24,12 +24,12 @@ constexpr const char* kCommandSpelling = R"({"ID":"web","TaskGroups":[{"Name":"g
   "Volumes":{"v":{"Type":"csi","Sticky":false,"MountOptions":{"FSType":"ext4","MountFlags":null}}},
   "Services":[{"Name":"s","Connect":{"Native":true,"Gateway":null},
     "Checks":[{"CheckRestart":{"Limit":2,"Grace":null,"IgnoreWarnings":false}}]}],
-  "Tasks":[{"Name":"t","Config":{"labels":[{"a":"1","b":"\u003c"}]},
+  "Tasks":[{"Name":"t","Config":{"n":8,"labels":[{"a":"1","b":"\u003c"}]},
     "Vault":{"Policies":null,"Role":"r","Cluster":"","Env":true,"ChangeMode":"restart","ChangeSignal":null},
     "Consul":{"Namespace":"","Cluster":"","Partition":""},
     "Artifacts":[{"GetterSource":"https://a/b","Chown":false}],
     "CSIPluginConfig":{"ID":"p","Type":"node","MountDir":"","StagePublishBaseDir":"","HealthTimeout":0},
-    "Resources":{"Devices":[{"Name":"gpu","Count":null,"Constraints":null}]}}]}]})";
+    "Resources":{"Devices":[{"Name":"gpu","Count":null,"Affinities":[{"Operand":"="}]}]}}]}]})";
 constexpr const char* kServerSpelling =
     R"({"ID":"web","TaskGroups":[{"Name":"g","Consul":{"Cluster":"default"},
   "Scaling":{"Max":3,"Enabled":true,"Type":"horizontal","ID":"1f"},
@@ -38,12 +38,12 @@ constexpr const char* kServerSpelling =
   "Volumes":{"v":{"Type":"csi","Sticky":false,"MountOptions":{"FSType":"ext4"}}},
   "Services":[{"Name":"s","OnUpdate":"require_healthy","Connect":{"Native":true},
     "Checks":[{"OnUpdate":"require_healthy","CheckRestart":{"Limit":2,"Grace":1000000000}}]}],
-  "Tasks":[{"Name":"t","Config":{"labels":[{"a":"1","b":"<"}]},"LogConfig":{"Disabled":false},
+  "Tasks":[{"Name":"t","Config":{"n":8.0,"labels":[{"a":"1","b":"<"}]},"LogConfig":{"Disabled":false},
     "Vault":{"Role":"r","Cluster":"default","ChangeSignal":"SIGHUP"},"Consul":{"Cluster":"default"},
     "Identity":{"Name":"default","Audience":["nomadproject.io"]},
     "Artifacts":[{"GetterSource":"https://a/b","GetterInsecure":false,"Chown":false}],
     "CSIPluginConfig":{"ID":"p","Type":"node","StagePublishBaseDir":"/local/csi","HealthTimeout":30000000000},
-    "Resources":{"Devices":[{"Name":"gpu","Count":1}]}}]}]})";
+    "Resources":{"Devices":[{"Name":"gpu","Count":1,"Affinities":[{"Operand":"="}]}]}}]}]})";
 
 core::model::Job spelt_job(const char* text) {
   auto job = core::model::job_from_api(core::json::parse(text).value().root()).value();
