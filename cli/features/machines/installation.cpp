@@ -300,7 +300,8 @@ core::Status Installation::await_ready(const Machine& machine, const std::string
                               info.catch_up->index));
       }
     }
-    if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};
+    if (interrupted() && (undoes_ || watch.is_settled(asked)))
+      return core::Error{core::Errc::unavailable, "Interrupted"};
     if (!reply.ok() && !launcher_->runs()) return with_log("The agent has ended.");
     if (!watch.is_stalled(asked)) return false;
     return with_log("The agent is not ready, and has made no progress for " +

@@ -4,8 +4,9 @@
 namespace core::server {
 namespace {
 
-// Well below the default of the time for which a leader watches a server before it promotes it.
+// An agent that has been silent for longer may have joined unseen.
 constexpr Duration kOutsideTrustedFor = std::chrono::seconds(5);
+constexpr Duration kFirstContactWithin = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -20,6 +21,8 @@ void StartWatch::observe(const std::optional<CatchUp>& catch_up, std::uint64_t b
   last_ = catch_up;
   bytes_ = bytes;
 }
+
+bool StartWatch::is_settled(WallTime now) const { return last_ || now - started_ >= kFirstContactWithin; }
 
 bool StartWatch::may_vote(WallTime now) const { return last_ || now - outside_at_ > kOutsideTrustedFor; }
 

@@ -143,7 +143,7 @@ def refusals(results: Results) -> None:
     host.until('its agent has ended', lambda: not host.shell(f'cat /proc/{agent}/cmdline 2>/dev/null || true'))
     two.ok('iptables -F')
     results.check('cluster.unfinished' not in two.files(), 'the next command would delete a server that may vote')
-    two.ok('nomad cluster leave')
+    two.ok('nomad cluster leave; rmdir /var/lib/nomad/alloc /var/lib/nomad')
     results.equal('the files after `cluster leave`', two.ok('find /etc/nomad.d /var/lib/nomad -type f 2>/dev/null || true'), '')
     one.ok('nomad cluster remove stuck')
     short = one.ok('nomad cluster ticket -ttl 1s')

@@ -33,6 +33,8 @@ TEST_CASE("a server that catches up is awaited as long as it makes progress", "[
 TEST_CASE("a new server may be ended only while it is known to be outside the cluster", "[machines]") {
   StartWatch watch(watched_for(0s));
   CHECK_FALSE(watch.may_vote(watched_for(1s)));
+  CHECK_FALSE(watch.is_settled(watched_for(1s)));
+  CHECK(watch.is_settled(watched_for(20s)));
   CHECK(watch.may_vote(watched_for(20s)));
   watch.observe({}, 0, watched_for(40s));
   CHECK(watch.is_stalled(watched_for(40s)));
