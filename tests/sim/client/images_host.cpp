@@ -136,8 +136,12 @@ void ImagesHost::begin(core::CallId call, const images::FetchCopy& request) {
   });
 }
 
-void ImagesHost::begin(core::CallId, const images::Confirm&) {
-  check("a task asks the registry about an image that it has");
+// The store may have an image whose pull the agent has not seen end.
+void ImagesHost::begin(core::CallId call, const images::Confirm& request) {
+  const bool is_unnoted = own_store_ && !store_.access.contains(request.image.id);
+  check(is_unnoted ? "" : "a task asks the registry about an image that it has");
+  const Done<core::Unit> reply = manager_.reply_to<images::Replied>(call);
+  reply(core::ok_status());
 }
 
 void ImagesHost::begin(core::CallId call, const images::Survey&) {
