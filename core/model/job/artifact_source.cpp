@@ -144,15 +144,16 @@ bool is_outside(std::string_view path) {
   return ("/" + std::string(path) + "/").find("/../") != std::string::npos;
 }
 
-Status check(const ArtifactSource& source, std::string_view text) {
-  if (is_outside(source.subdir)) return invalid(quoted(text) + " names a subdirectory outside the artifact");
+// No error quotes the source, which may have a login or a token.
+Status check(const ArtifactSource& source) {
+  if (is_outside(source.subdir)) return invalid("the source names a subdirectory outside the artifact");
   const bool is_path = source.url.starts_with('/');
-  if (source.getter == Getter::file && !is_path) return invalid(quoted(text) + " is not an absolute path");
+  if (source.getter == Getter::file && !is_path) return invalid("the source is not an absolute path");
   if (source.getter != Getter::file && !is_path && source.url.find("://") == std::string::npos)
-    return invalid(quoted(text) + " has no scheme such as https://");
+    return invalid("the source has no scheme such as https://");
   if (source.getter == Getter::http && !source.url.starts_with("http://") &&
       !source.url.starts_with("https://"))
-    return invalid(quoted(text) + " is not an http or https URL");
+    return invalid("the source is not an http or https URL");
   return Unit{};
 }
 
@@ -198,8 +199,7 @@ Result<ArtifactSource> parse_artifact_source(std::string_view text,
     getter = getter_of(rest.substr(0, scheme));
   }
   if (!getter)
-    return invalid(quoted(text) +
-                   " has no known protocol: begin with https://, git::, s3:: or an absolute path");
+    return invalid("the source has no known protocol: begin with https://, git::, s3:: or an absolute path");
   out.getter = *getter;
 
   const auto question = out.url.find('?');
@@ -231,7 +231,7 @@ Result<ArtifactSource> parse_artifact_source(std::string_view text,
       keep(escaped(name) + "=" + escaped(value));
   }
   if (out.getter != Getter::file) out.url += left;
-  TRY(check(out, text));
+  TRY(check(out));
   return out;
 }
 

@@ -170,7 +170,7 @@ def in_container(results: Results, engine: str) -> None:
 
     def job(**keys: Any) -> str:
         return containers.container('writer', 'trap exit TERM; ' + WRITER, task=mount('data') + '\nattach "load" {}',
-                                    top='attachment "load" { value = "cat >/data/fed" }',
+                                    top='attachment "load" { value = "cat >/data/fed; echo sesame >&2; test ! -e /data/bad" }',
                                     group=USES.format(name='rows', more=f'create {{\n{block(**keys)}}}'))
     fleet.submit(api, job())
     api.wait('writer', 'running')
@@ -200,6 +200,11 @@ def in_container(results: Results, engine: str) -> None:
     results.check('has only 6 B, but backup' in said, f'no warning of a hollow dump in: {said}')
     fails(results, api, 'has 4.8 MiB', 'volume', 'restore', 'rows')
     results.check((folder(api, 'rows') / 'fed').read_bytes() == b'later', 'restore_command has got the hollow dump')
+
+    (folder(api, 'rows') / 'bad').touch()
+    run_writer(api, job(command='$${secret.load.value}', restore_command='cat'))
+    host.until('the dump command is secret', lambda: 'secret' in str(state(api, 'rows')['Policy']['Command']))
+    fails(results, api, 'ended with code 1. Its output is not shown', 'volume', 'backup', 'rows')
 
 
 def schedule(results: Results) -> None:

@@ -3,6 +3,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
 
@@ -14,6 +16,11 @@ constexpr std::size_t kDumpPiece = 256 << 10, kDumpQueued = 4 << 20, kCommandErr
 // The end of what a command has written to its standard error.
 class StderrTail {
  public:
+  // Programs quote a password that they cannot parse, and the error goes to the history and to alerts.
+  void hide_if_secret(const RemoteCommand& command) {
+    hidden_ =
+        std::ranges::any_of(command.words, [](const auto& word) { return word.starts_with("${secret."); });
+  }
   void add(core::ByteView bytes) {
     text_ += bytes;
     if (text_.size() > kCommandErrorBytes) text_.erase(0, text_.size() - kCommandErrorBytes);
@@ -24,11 +31,16 @@ class StderrTail {
     std::string said;
     for (const auto line : core::ascii::fields(text_, "\r\n"))
       said += (said.empty() ? ": " : "; ") + std::string(line);
+    if (hidden_ && !said.empty())
+      said =
+          ". Its output is not shown, because it may have a secret of the command; run that in the task to "
+          "see it";
     return core::Error{core::Errc::rejected, what + " ended with code " + std::to_string(*code) + said};
   }
 
  private:
   std::string text_;
+  bool hidden_ = false;
 };
 
 class DumpStream {
@@ -36,6 +48,7 @@ class DumpStream {
   DumpStream(net::uv::Loop& loop, DumpDone done) : loop_(loop), done_(std::move(done)) {}
 
   core::Status start(LocalNode& node, const RemoteCommand& command, ResticCommand restic) {
+    errors_.hide_if_secret(command);
     TRY(auto pipe, net::uv::pipe_to_child(loop_));
     restic.input = pipe.theirs.number();
     input_.emplace(std::move(pipe.ours));
@@ -100,6 +113,7 @@ class FeedStream {
         done_(std::move(done)) {}
 
   core::Status start(LocalNode& node, const RemoteCommand& command) {
+    errors_.hide_if_secret(command);
     const auto on_output = [this](bool is_error, core::ByteView bytes) {
       if (is_error) errors_.add(bytes);
     };

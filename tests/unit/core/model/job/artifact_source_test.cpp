@@ -104,3 +104,9 @@ TEST_CASE("what only the node can fill in is judged there", "[model][artifact]")
   CHECK(refusal(artifact("${meta.mirror}/x", "", "${NOMAD_TASK_DIR}/x")).empty());
   CHECK(refusal(artifact("https://a.example/x", "", "../alloc/data")).empty());
 }
+
+TEST_CASE("the error of an artifact's source does not quote it", "[model][artifact]") {
+  const auto parsed = core::model::parse_artifact_source("htps://ann:sesame@a.example/x?token=sesame", {});
+  REQUIRE_FALSE(parsed.ok());
+  CHECK_THAT(parsed.error().detail, !Catch::Contains("sesame"));
+}
