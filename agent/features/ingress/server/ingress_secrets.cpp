@@ -60,8 +60,24 @@ core::Status seal_secrets(core::server::ConfigureIngress& command, const SealIte
   return core::ok_status();
 }
 
+// Visitors also refuse a certificate while its issuer is not valid. A chain may have several versions of
+// that.
+void limit_to_issuers(const std::vector<std::string>& chain, ingress::Issued& issued) {
+  std::optional<core::WallTime> from, until;
+  for (std::size_t i = 1; i < chain.size(); ++i)
+    if (const auto facts = net::tls::read_certificate(chain[i]);
+        facts.ok() && net::tls::signed_by(chain.front(), chain[i])) {
+      from = std::min(from.value_or(facts->not_before), facts->not_before);
+      until = std::max(until.value_or(facts->not_after), facts->not_after);
+    }
+  if (from) issued.from.at = std::max(issued.from.at, *from);
+  if (until) issued.until.at = std::min(issued.until.at, *until);
+}
+
 core::Status seal_secrets(core::server::ChangeCertificate& command, const SealItems& seal) {
+  const auto chain = net::tls::certificates_in(command.files.chain);
   TRY(const auto items, examine_files(command.files));
+  limit_to_issuers(chain, *command.files.issued);
   command.name = command.files.issued->names.front();
   TRY(command.files.sealed, sealed_items(ingress::certificate_variable(command.name, true), items, seal));
   return core::ok_status();

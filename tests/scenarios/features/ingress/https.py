@@ -146,6 +146,9 @@ def certificates(results: Results) -> None:
     acme.self_signed('own', 'DNS:own.example.org', 'DNS:www.example.org')
     results.check('private key' in one.run(f'nomad ingress cert add {host.WORK}/own.crt {host.WORK}/directory.key')[1], 'a wrong key is taken')
     one.ok(f'nomad ingress cert add {host.WORK}/own.crt {host.WORK}/own.key')
+    host.shell(f'cd {host.WORK}; openssl x509 -in own.crt -signkey own.key -days -1 2>/dev/null | cat own.crt - >expired-issuer.crt')
+    said = one.run(f'nomad ingress cert add {host.WORK}/expired-issuer.crt {host.WORK}/own.key')[1]
+    results.check('has expired' in said, f'a chain with an expired issuer: {said}')
     ca.trust.load_verify_locations(host.WORK / 'own.crt')
     host.until('the own certificate is served', lambda: ca.serial(one.ip, 'own.example.org'))
 
