@@ -11,6 +11,7 @@
 #include "cli/features/compose/commands.h"
 #include "cli/features/compose/project/seeds.h"
 #include "core/base/digests/digest.h"
+#include "core/features/compose/job_notes.h"
 #include "core/features/compose/read/print.h"
 
 namespace cli::compose {
@@ -190,7 +191,8 @@ core::Result<LocalMounts> compare_mounts(const Call& call, const Stack& stack) {
 }
 
 void warn_of_edited_files(const Call& call, const Stack& stack, const Names& services) {
-  if (!stack.files || !stack.job) return;
+  // The advice would give a project from git the values of this folder.
+  if (!stack.files || !stack.job || !core::compose::deployed_commit(*stack.job).empty()) return;
   Names mounting;
   for (const auto& group : stack.job->groups)
     for (const auto& task : group.tasks)

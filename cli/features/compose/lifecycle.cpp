@@ -7,12 +7,12 @@
 
 #include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/follower.h"
+#include "cli/features/compose/project/release_files.h"
 #include "cli/features/compose/schedules.h"
 #include "cli/features/compose/waiting.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
 #include "core/features/compose/decisions/scaling.h"
-#include "core/features/compose/job_notes.h"
 
 namespace cli::compose {
 namespace {
@@ -273,8 +273,10 @@ core::Result<int> scale_services(Call& call) {
   }
   if (stack.files) TRY(check_services(stack, {named.begin(), named.end()}));
   if (stack.job) TRY(core::compose::check_orphans_spared(*stack.job, stack.checkout.doubtful_orphans, named));
-  if (stack.job && !added.empty() && !core::compose::deployed_commit(*stack.job).empty())
-    return not_in_release(*stack.job, added.begin()->first);
+  if (!added.empty()) {
+    TRY(const auto followed, project::followed_settings(call, stack.name, stack.job));
+    if (followed) return not_in_release(stack.name, added.begin()->first);
+  }
   TRY(const int code, registered.empty() ? 0 : scale_registered(call, stack.name, registered));
   return code != 0 || added.empty() ? code : add_scaled(call, added);
 }
@@ -284,7 +286,7 @@ core::Result<int> scale_services(Call& call) {
 core::Result<int> start_registered(const Call& call, const core::model::Job& job, const Names& services) {
   const auto known = job.stop ? Names() : services_of(job);
   for (const auto& name : services)
-    if (!known.contains(name)) return not_in_release(job, name);
+    if (!known.contains(name)) return not_in_release(job.id.text, name);
   TRY(const auto now, progress_of(call, job));
   const auto all = core::compose::with_dependencies(job, services);
   TRY(const int code, start_again(call, now, all, job));
@@ -315,7 +317,7 @@ Commands lifecycle_commands() {
       {{"compose scale",
         "Sets the number of containers of services",
         {"service=n..."},
-        with_project_flags({flag("no-deps", "Do not start the services that these depend on.")}),
+        with_project_flags({flag("no-deps", "Start a stopped service without those that it depends on.")}),
         "It applies no change of the files or values. Only a service that the project lacks is added from "
         "them, without a build."},
        scale_services},

@@ -218,11 +218,11 @@ class Proposal {
       if (!how_.is_brief(call_)) TRY(show_plan(answer));
       TRY(refuse_unplaceable(project_, plan));
       TRY(project::check_ports(call_, running_ ? &*running_ : nullptr, next_, answer, how_.dry_run));
-      if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
-      if (how_.dry_run) TRY(foresee_registration(call_, answer));
       if (guard_ && !how_.dry_run) guard_->note_origin(next_.job);
       if (how_.check_change && registered_ && plan.diff)
         TRY(how_.check_change(*registered_, next_.job, *plan.diff));
+      if (running_) project::name_removed_services(call_, running_->job, next_.job, how_.dry_run);
+      if (how_.dry_run) TRY(foresee_registration(call_, answer));
     }
     if (how_.dry_run) {
       TRY(out.code, foresee_placement(call_, answer, next_.job, running_ ? &*running_ : nullptr, selected_));

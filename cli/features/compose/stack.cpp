@@ -44,8 +44,8 @@ core::Error foreign_job(const std::string& name) {
               " was not made of a Compose file. Give the project another name with -p."};
 }
 
-core::Error not_in_release(const core::model::Job& job, const std::string& service) {
-  return {core::Errc::conflict, "Project " + core::quoted(job.id.text) +
+core::Error not_in_release(const std::string& project, const std::string& service) {
+  return {core::Errc::conflict, "Project " + core::quoted(project) +
                                     " is deployed from git, and does not run the service " + service +
                                     ". Only a push or 'nomad git deploy' adds it. Nothing was changed."};
 }

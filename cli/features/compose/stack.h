@@ -28,7 +28,7 @@ inline std::string not_running_text(const std::string& project) {
   return "Project " + core::quoted(project) + " is not running; 'nomad compose up' starts it";
 }
 // The error for a service that a command would have to add to a project that is deployed from git.
-core::Error not_in_release(const core::model::Job& job, const std::string& service);
+core::Error not_in_release(const std::string& project, const std::string& service);
 core::Result<std::vector<std::string>> job_ids(const Call& call, const std::string& prefix);
 // The ids of the jobs of `compose run` begin with this. A project's name has no dot.
 inline std::string one_off_prefix(const std::string& project) { return project + ".run."; }

@@ -44,7 +44,8 @@ void add_changed_attachments(const model::TaskDiff& task, ChangedNames& out) {
     ++blocks[block];
   }
   for (const auto& [block, sides] : blocks)
-    if (sides == 1) out.insert(block.at(block.at("Env").empty() ? "Name" : "Env"));
+    if (const auto& name = block.at(block.at("Env").empty() ? "Name" : "Env"); sides == 1)
+      out.insert(name.starts_with("./") ? name + " (files or their modes)" : name);
 }
 
 void add_changed_settings(const model::ObjectDiff& owner, ChangedNames& out) {
@@ -86,8 +87,18 @@ std::string other_file(const model::Job& registered, const model::Job& next) {
 
 }  // namespace
 
-Status check_confirmed(const Order& order, const model::Job& registered, const model::Job& next,
-                       const model::JobDiff& diff) {
+// The job does not show the arguments of a build.
+RunInputs inputs_of(const compose::Project& project, bool has_stored_values) {
+  RunInputs out{.has_stored_values = has_stored_values};
+  for (const auto& service : project.root["services"].children)
+    for (const auto& argument : service["build"]["args"].children)
+      if (argument.is_null() || (argument.place.written && argument.source == compose::Source::file))
+        out.unset_build_values.push_back(service.key + " is built without a value for " + argument.key);
+  return out;
+}
+
+Status check_confirmed(const Order& order, const RunInputs& inputs, const model::Job& registered,
+                       const model::Job& next, const model::JobDiff& diff) {
   if (order.preview || order.confirmed) return ok_status();
   std::string text;
   if (const auto left = compose::abandoned_volumes(registered, next); !left.empty())
@@ -98,15 +109,21 @@ Status check_confirmed(const Order& order, const model::Job& registered, const m
         fmt::join(left, "\n  "));
   if (compose::deployed_commit(registered).empty()) {
     auto changes = changed_services(registered, next, diff);
+    changes.insert(changes.end(), inputs.unset_build_values.begin(), inputs.unset_build_values.end());
+    // `import` would replace the stored values, with those of whichever folder it is typed in.
+    const auto* store =
+        inputs.has_stored_values
+            ? "The run takes the stored values. To store one that is missing: nomad compose env -namespace "
+              "{} -p {} set NAME"
+            : "To keep its values, run in its folder: nomad compose env -namespace {} -p {} import .env";
     if (const auto file = other_file(registered, next); !file.empty())
       changes.insert(changes.begin(), "its file " + file + " is not read");
     if (!changes.empty())
       text += fmt::format(
-          "The project was deployed by hand, and the commit would change more than its builds:\n  {0}\n"
-          "To keep its values, run in its folder: nomad compose env -namespace {1} -p {2} import .env\n"
+          "The project was deployed by hand, and the commit would change more than its builds:\n  {0}\n{1}\n"
           "To keep its Compose files, name each with -file of `nomad git follow`.\n"
           "Then run: nomad git deploy {2}\n",
-          fmt::join(changes, "\n  "), order.ns, order.source);
+          fmt::join(changes, "\n  "), fmt::format(fmt::runtime(store), order.ns, order.source), order.source);
   }
   if (text.empty()) return ok_status();
   return Error{

@@ -27,17 +27,36 @@ void move_to_checkout(const std::string& clone, const std::string& checkout, con
 
 }  // namespace
 
+core::Result<std::optional<FollowedSettings>> followed_settings(
+    const Call& call, const std::string& project, const std::optional<core::model::Job>& registered) {
+  std::optional<FollowedSettings> out;
+  if (registered && core::compose::deployed_commit(*registered).empty()) return out;
+  const auto reply = call.api.get("/v1/git/repository/" + path_id(project));
+  // Without a job nothing is at stake, and the agent need not know this route.
+  if (!reply.ok() && (!registered || reply.error().code == core::Errc::not_found)) return out;
+  if (!reply.ok()) return core::within("Error querying the project's repository", reply.error());
+  TRY(core::decode(reply->body.root().find("Source").value.find("Settings").value, out));
+  if (out && out->ns != call.api.name_space()) out.reset();
+  return out;
+}
+
 core::Status ReleaseFiles::open(const Call& call, const std::vector<std::string>& passed,
                                 core::compose::ReadOptions& options, const core::compose::Files& files) {
   const auto demand = core::compose::stored_demand(options, files);
-  if (!demand.ok()) return core::ok_status();  // read_project() reports that error
-  TRY(const auto job, registered_job(call, demand->project));
-  const auto commit = job ? core::compose::deployed_commit(*job) : "";
-  is_from_git_ = !commit.empty();
-  if (!is_from_git_) return core::ok_status();
+  const auto project = demand.ok() ? demand->project : options.name;
+  if (project.empty()) return core::ok_status();  // read_project() reports why
+  TRY(const auto job, registered_job(call, project));
+  TRY(const auto settings, followed_settings(call, project, job));
+  is_from_git_ = settings.has_value();
+  if (!settings) return core::ok_status();
+  if (!job)
+    return core::Error{core::Errc::conflict,
+                       "Project " + core::quoted(project) +
+                           " is deployed from git, and has no release yet. See: nomad git status " + project};
   TRY(scratch_.make(call.context));
+  const auto commit = core::compose::deployed_commit(*job);
   const auto directory = options.working_directory, checkout = scratch_.file("checkout");
-  const auto clone = git_line(demand->directory, {"rev-parse", "--show-toplevel"});
+  const auto clone = git_line(demand.ok() ? demand->directory : directory, {"rev-parse", "--show-toplevel"});
   if (!clone.empty()) {
     git_line(clone, {"clone", "-q", "--shared", "--no-checkout", ".", checkout});
     git_line(checkout, {"--git-dir=.git", "--work-tree=.", "checkout", "-q", "--detach", commit, "--"});
@@ -47,20 +66,18 @@ core::Status ReleaseFiles::open(const Call& call, const std::vector<std::string>
     return core::Error{
         core::Errc::conflict,
         fmt::format("Project {} is deployed from git, so this command takes the files of its commit {}. "
-                    "Run it in a clone of the repository, after 'git fetch'.",
-                    core::quoted(demand->project), commit)};
+                    "Run it in a clone that has that commit, after 'git fetch' or 'git fetch --unshallow'.",
+                    core::quoted(project), commit)};
   for (auto& file : options.env_files) file = core::compose::joined_path(directory, file);
   for (auto& file : options.files) move_to_checkout(clone, checkout, directory, file);
   move_to_checkout(clone, checkout, directory, options.project_directory);
-  options.working_directory = demand->directory;
-  move_to_checkout(clone, checkout, directory, options.working_directory);
-  if (!options.working_directory.starts_with(checkout)) options.working_directory = checkout;
+  if (options.files.empty()) options.files = settings->files;
+  options.working_directory = checkout;
   std::erase_if(options.environment, [&](const auto& variable) {
-    const auto& name = variable.first;
-    return name != "COMPOSE_PROFILES" && name != "GIT_BRANCH" && std::ranges::count(passed, name) == 0;
+    return variable.first != "COMPOSE_PROFILES" && std::ranges::count(passed, variable.first) == 0;
   });
-  options.environment["GIT_COMMIT"] = id;
-  options.name = demand->project;
+  options.environment.insert({{"GIT_COMMIT", id}, {"GIT_BRANCH", settings->branch}});
+  options.name = project;
   options.stored_first = options.env_files.empty();
   return core::ok_status();
 }

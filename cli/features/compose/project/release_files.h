@@ -8,6 +8,20 @@
 
 namespace cli::project {
 
+struct FollowedSettings {
+  std::string ns, branch;
+  std::vector<std::string> files;
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("Namespace", &FollowedSettings::ns);
+    visit("Branch", &FollowedSettings::branch);
+    visit("Files", &FollowedSettings::files);
+  }
+};
+// Unset unless the cluster follows a repository for the project, and nobody has deployed over that by hand.
+core::Result<std::optional<FollowedSettings>> followed_settings(
+    const Call& call, const std::string& project, const std::optional<core::model::Job>& registered);
+
 class ReleaseFiles {
  public:
   // If the project is deployed from git, this checks the deployed commit out beside the user's clone, and

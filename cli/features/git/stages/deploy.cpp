@@ -115,7 +115,9 @@ core::Result<int> roll_out_commit(Call& call, const Order& order) {
   // check_confirmed() takes the place of the guard against other checkouts.
   compose::Rollout how{.take_over = true, .provide_images = [&] { return push_built_images(call); }};
   how.checks_checkout = !order.preview;
-  how.check_change = std::bind_front(core::git::check_confirmed, std::cref(order));
+  TRY(const auto read, read_within_checkout(options));
+  how.check_change = std::bind_front(core::git::check_confirmed, std::cref(order),
+                                     core::git::inputs_of(read, !options.stored.empty()));
   how.adapt = [&](core::model::Job& job) {
     if (!job.ui) job.ui.emplace();
     job.ui->description = describe(order.commit);

@@ -53,10 +53,9 @@ bool has_only_stored_values(const model::StateView& view, const std::string& nam
 Status check_namespace_is_free(const model::StateView& view, const std::string& name) {
   const bool exists = name == "default" || view.record({model::RecordKind::name_space, name});
   if (!exists || has_only_stored_values(view, name)) return ok_status();
-  return Error{Errc::conflict,
-               "the namespace " + name +
-                   " exists. Choose another name for the project. Or name that namespace, if the "
-                   "repository's authors may reach all that is in there"};
+  return Error{Errc::conflict, "the namespace " + name +
+                                   " exists. Choose another -name for the project. Or give it with "
+                                   "-namespace, if the repository's authors may reach all that is in there"};
 }
 
 Result<git::Source> new_source(const FollowRepository& command, Setting& s) {

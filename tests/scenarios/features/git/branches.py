@@ -145,10 +145,9 @@ def missing_files(results: Results, site: Site) -> None:
 def in_a_clone(results: Results, site: Site) -> None:
     """The developer's own values reach production only by `up`, and a push does not take them away unasked."""
     admin, compose = site.admin, 'cd laptop; nomad compose -namespace shop -p shop'
-    admin.ok(f'git clone -q -b main {host.WORK}/forge/shop.git laptop; printf "SECRET=sandbox\\nDEBUG=1\\n" >laptop/.env')
+    admin.ok('git -C laptop pull -q')
     admin.ok(f'{compose} scale web=2')
-    for verb in ('exec -T --index 2', 'run --rm'):
-        results.equal(f'the values of `{verb}`', admin.ok(f"{compose} {verb} web sh -c 'echo $SECRET$DEBUG' </dev/null 2>/dev/null"), SECRET + '\n')
+    results.equal('the values after `scale`', admin.ok(f"{compose} exec -T --index 2 web sh -c 'echo $SECRET$DEBUG'"), SECRET + '\n')
     results.equal('the state after `scale`', site.branch('main')['State'], 'deployed')
     admin.ok(f'{compose} up --take-over --no-build')
     code, said = admin.run('nomad git deploy shop')
@@ -206,6 +205,9 @@ def branches(results: Results) -> None:
     site.deploy('Add a second file', {'live.yaml': COMPOSE.replace('init: true', 'init: true\n    working_dir: /www')})
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -file live.yaml; nomad git deploy shop')
     results.equal('the folder by the other file', admin.ok('nomad compose -namespace shop -p shop exec -T web pwd'), '/www\n')
+    admin.ok(f'git clone -q -b main {host.WORK}/forge/shop.git laptop; printf "SECRET=sandbox\\nDEBUG=1\\n" >laptop/.env')
+    results.equal('what `run` has in a clone', admin.ok("cd laptop; nomad compose -namespace shop -p shop run --rm web sh -c 'echo $PWD $SECRET$DEBUG' </dev/null 2>/dev/null"),
+                  f'/www {SECRET}\n')
     admin.ok(f"nomad git follow {forge.HTTPS_URL} -file ''")
     owners_mistakes(results, site)
     in_a_clone(results, site)

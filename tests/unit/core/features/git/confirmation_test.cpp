@@ -14,7 +14,7 @@ std::string run_refusal(model::Job registered, model::Job next, bool by_hand, bo
   if (!by_hand) registered.ui.emplace().description = "11111111 Open the shop";
   const git::Order order{
       .source = "shop", .commit = {std::string(40, '2')}, .ns = "live", .confirmed = confirmed};
-  const auto checked = git::check_confirmed(order, registered, next, model::diff(&registered, next));
+  const auto checked = git::check_confirmed(order, {}, registered, next, model::diff(&registered, next));
   return checked.ok() ? "" : checked.error().detail;
 }
 
@@ -77,4 +77,18 @@ TEST_CASE("a push changes a project that was deployed by hand only with the owne
     next.groups[0].tasks[0].attachments[0].uid = 0;
     CHECK(run_refusal(registered, next, true).empty());
   }
+}
+
+TEST_CASE("a build that lacks a value takes no project over, and no advice replaces stored values", "[git]") {
+  const test::MemoryFiles files{
+      {"/src/compose.yaml",
+       "services: {web: {build: {context: ., args: {A: '${A:-dev}', B: '${B}', C: plain}}}}"}};
+  const auto project = compose::read_project({.working_directory = "/src", .stored = {{"B", "live"}}}, files);
+  const auto job = test::translated_job("services: {web: {image: web}}");
+  const auto checked =
+      git::check_confirmed({}, git::inputs_of(project.value(), true), job, job, model::diff(&job, job));
+  REQUIRE_FALSE(checked.ok());
+  CHECK_THAT(checked.error().detail,
+             Catch::Contains(":\n  web is built without a value for A\nThe run takes the stored values") &&
+                 !Catch::Contains("import"));
 }
