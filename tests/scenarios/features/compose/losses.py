@@ -93,6 +93,9 @@ def three_machines(results: Results) -> None:
     waiting = switch_off(a, victim)
     await_answers(a, other, {'a', other.name})
     victim.boot()
+    # The servers may still list an instance as running while its node starts it again.
+    for name in waiting:
+        host.until(f'{name} has started', lambda name=name: a.run(f'nomad compose exec -T {name} true')[0] == 0)
     host.until('the same instances run again', lambda: waiting.items() <= services_on(a, victim).items() and len(instances(a)) == 14)
     for port in (PORTS[name] for name in waiting if name in PORTS):
         host.until('the port answers again', lambda port=port: host.http(f'http://{victim.ip}:{port}/')[0] == 200)
