@@ -10,7 +10,7 @@ const hasLineBreak = (text) => /[\r\n]/.test(text);
 // has some, or gets some by a paste, is edited in a masked text area.
 export function secretInput(given, more) {
   const value = given.value || '';
-  given.multiline ||= hasLineBreak(value);
+  if (hasLineBreak(value)) given.multiline = true;
   const common = {value, spellcheck: false, autocomplete: 'off', ...more};
   if (given.shown || given.multiline) {
     // A text area turns each CR LF into LF.

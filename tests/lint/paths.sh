@@ -34,6 +34,7 @@ allowed="$allowed|disk_survey.cpp:.*::stat\(a.c_str" # only compares two entries
 allowed="$allowed|executor/lease/[a-z]*.cpp:.*\"/proc/"
 allowed="$allowed|executor/supervisor.cpp:.*::open\(begun|(executor/lease/|drivers/docker/lease_)guard.cpp:.*\(mark" # in the control directory
 allowed="$allowed|artifacts/authorities.h:"
+allowed="$allowed|drivers/docker/images/images.cpp:.*(\(path\)|\(access_file_)" # images-access.json in the state_dir
 allowed="$allowed|drivers/oci/engine_choice.cpp:.*(kind.endpoint|\"/etc/docker/)|drivers/qemu.cpp:.*kKvm|csi/mount_records.cpp:.*(\((file|folder|mounts)|records\(\))"
 allowed="$allowed|csi/plugin_role.cpp:.*(\(path, mode\)|\(socket|places_.plugins\(\)|list\(all\))"
 allowed="^agent/client/($allowed)"

@@ -32,7 +32,8 @@ core::Status PresentData::begin_copy() {
   TRY(workplace_, files_.begin_present());
   TRY(const auto size, paths::tree_size(volume_, [] { return true; }));
   struct statvfs disk {};
-  if (::statvfs(workplace_.c_str(), &disk) != 0) return posix::failure("statvfs " + workplace_);
+  TRY(const auto folder, paths::open_root(workplace_));
+  if (::fstatvfs(folder.number(), &disk) != 0) return posix::failure("statvfs " + workplace_);
   if (const auto free = std::uint64_t{disk.f_bavail} * disk.f_frsize; free < size.bytes)
     return core::Error{core::Errc::no_space, "its copy needs " + core::format_size(size.bytes) +
                                                  ", and only " + core::format_size(free) +
