@@ -3,8 +3,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "core/base/limits.h"
 #include "core/features/compose/job/renewal.h"
 #include "core/features/compose/job/schedule.h"
 #include "core/features/compose/job/stopping.h"
