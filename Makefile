@@ -3,7 +3,7 @@
 
 define HELP
 Build
-  make                       build/nomad, optimized; needs GCC 16
+  make                       build/nomad, optimized
   make debug                 build/debug/nomad, fast to compile, for a debugger
   make dev                   run a server and a client in one process
   make demo                  run a Compose file and a job on such an agent; these
@@ -14,6 +14,7 @@ Build
   make trained               build/trained/nomad-static, optimized with a new profile,
                              or with PROFILE=file; `make dist` does that too
   make deps                  install the packages that building needs
+  make tools                 fetch GCC 16 and Node.js 26, which each build needs
   make format                format all sources
   make clean
 
@@ -33,7 +34,6 @@ Test
   make check-all             the steps that are due, or ONLY=step: all of the
                              above, also on a fresh Debian 12 and 13, and:
   make test-real ONLY=vault    beside HashiCorp Nomad and other real programs
-  make test-0.3                the tests that need release 0.3
   make soak SEED=7 MINUTES=60  real applications under commands and faults
   make guest-test              the package in a virtual machine
   make dist-test               `make dist` in bare Debian 12 and 13, and on ARM64
@@ -74,13 +74,14 @@ help:
 	@: $(info $(HELP))
 # Runs before each build; it takes a moment when nothing is missing.
 deps:
+	@.make/check_tools.sh
 	@tests/deps.sh $(COMPILER_PACKAGES)
 	@.make/check_libraries.sh g++ $(CHECKED_LIBS) $(CATCH_LIB)
-check-gcc: deps
-	@.make/check_gcc.sh
+tools:
+	@.make/fetch_tools.sh '$(TOOLS)'
 format:
 	@find $(PARTS) tests -regex '.*\.\(cpp\|h\|js\|mjs\)' | xargs clang-format -i
 clean:
 	rm -rf build
 FORCE:
-.PHONY: help deps check-gcc format clean FORCE
+.PHONY: help deps tools format clean FORCE

@@ -17,6 +17,7 @@ mode=-Wl,-Bdynamic
 packages=""
 for flag; do
   case $flag in
+  -lstdc++exp) continue ;; # the compiler's own
   -Wl,-B*) mode=$flag; continue ;;
   -l:lib*.a) library=${flag#-l:lib}; library=${library%.a} ;;
   -l*) library=${flag#-l} ;;

@@ -45,7 +45,8 @@ $(CODE_ORDER): | build/trained/nomad-static
 	@rm $|
 
 $(SYSROOT)/.done: agent/package/dist/sysroot.sh | deps
-	@tests/deps.sh $(if $(CROSS),g++-$(subst _,-,$(TRIPLET)))
+	@$(if $(CROSS),tests/deps.sh binutils-$(subst _,-,$(TRIPLET)) libc6-dev-$(ARCH)-cross)
+	@$(if $(CROSS),.make/fetch_tools.sh '$(TOOLS)' $(TRIPLET))
 	@$< $(ARCH) $(SYSROOT) $(if $(CROSS),libraries)
 	@touch $@
 
@@ -54,18 +55,15 @@ $(OUT)/dist/wslay.o: $(SYSROOT)/.done
 	@mkdir -p $(@D)
 	$(Q)$(HERE) $(CROSS)gcc $(CFLAGS) -DHAVE_ARPA_INET_H -DHAVE_NETINET_IN_H -r \
 	  $(SYSROOT)/wslay/lib/*.c -o $@
-$(OUT)/dist/zones.o: agent/package/dist/zones.sh $(SYSROOT)/.done
-	@mkdir -p $(@D)
-	$(Q)$< $(SYSROOT)/usr/share/zoneinfo | $(CROSS)gcc -x assembler -c - -o $@
 $(OUT)/dist/runtime.o $(OUT)/dist/mnl.o: $(OUT)/dist/%.o: \
   agent/package/dist/%.cc $(FLAG_FILES) | $(DEPS)
 	@mkdir -p $(@D)
 	$(Q)$(CXX) $(CXXFLAGS) -c $< -o $@
 
-STATIC_PARTS := $(patsubst %,$(OUT)/dist/%.o,wslay mnl zones runtime)
+STATIC_PARTS := $(patsubst %,$(OUT)/dist/%.o,wslay mnl runtime)
 STATIC_LIBS := -static-libstdc++ -static-libgcc \
   $(if $(CROSS),-L$(SYSROOT)/usr/lib/$(TRIPLET)) -Wl,-Bstatic \
-  $(filter-out -lwslay -lmnl -lfmt -lresolv -lpthread,$(LIBS:-luv=-luv_a)) \
+  $(filter-out -lwslay -lmnl -lresolv -lpthread $(RUN_PATH),$(LIBS:-luv=-luv_a)) \
   -Wl,-Bdynamic -lresolv
 ORDERED := $(if $(TRAINING),$(patsubst %,-Wl$(comma)--section-ordering-file=%, \
   $(wildcard $(CODE_ORDER))))

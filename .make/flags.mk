@@ -1,13 +1,20 @@
 # SPDX-License-Identifier: MPL-2.0
 # The variants of the build, and the flags for each object.
 #
-#   release    GCC 16, optimized and hardened, warnings are errors
+#   release    GCC, optimized and hardened, warnings are errors
 #   quick      clang -O0 without debug information: the demo and `make test`
 #   debug      clang -O0 -g, in small groups of files: the edit loop
 #   sanitized  clang with the sanitizers that SAN names
 #
-# Debian has no GCC 16. The other variants need only its packages, and the cross
-# compiler is Debian's too.
+# clang compiles faster. It uses the standard library of GCC 16, too.
+
+# What `make tools` has fetched comes first. $(shell) does not get the new PATH.
+TOOLS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/nomad-cpp/tools
+export PATH := $(TOOLS)/bin:$(PATH)
+gcc_folder = $(abspath $(dir $(shell PATH='$(PATH)' g++ -print-file-name=$(1) 2>/dev/null)))
+GCC_FOLDER := $(call gcc_folder,libgcc.a)
+# The system's own standard library may be older.
+RUN_PATH := -Wl,-rpath,$(call gcc_folder,libstdc++.so)
 
 comma := ,
 SAN ?=
@@ -54,9 +61,9 @@ export CCACHE_NOHASHDIR := true
 # $(call below,folders,object) is empty unless the object is in one of them.
 below = $(filter $(addsuffix /%,$(1)),$(2))
 
-# These use libraries that throw. The rest of the product is compiled without
+# This uses a library that throws. The rest of the product is compiled without
 # exceptions, in a fifth less time.
-CATCHING := store/sqlite.cpp agent/log/sink.cpp
+CATCHING := store/sqlite.cpp
 catches = $(filter tests/% $(CATCHING:.cpp=.o),$(1))
 
 # Debian 12's RapidJSON has an operator that cannot compile, and that nothing
@@ -74,7 +81,7 @@ ifeq ($(VARIANT),release)
 HERE := env PWD=/proc/self/cwd
 COMPILER := $(CROSS)g++
 CC := $(HERE) $(CCACHE) $(CROSS)gcc
-DEPS := $(if $(CROSS),$(SYSROOT)/.done,check-gcc)
+DEPS := $(if $(CROSS),$(SYSROOT)/.done,deps)
 # Templates are instantiated once for each group, so large groups are cheapest.
 GROUPS := -v depth=2 -v most=96 -v most_tests=32
 # What dpkg-buildflags gives Debian's packages with hardening=+all.
@@ -83,8 +90,8 @@ HARDEN := -fstack-protector-strong -fstack-clash-protection \
 # No garbage collection in the compiler's first 500 MB saves a tenth of its time.
 OPT := -O2 -fno-plt $(HARDEN) --param=ggc-min-heapsize=500000 \
   -fdebug-prefix-map=/proc/self/cwd=. $(CROSS_HEADERS) $(DEBUG)
-# gcc 12 at -O2 sees overlaps in std::string and unset std::optional members
-# that are not there (GCC bugs 105329, 105593).
+# At -O2 GCC sees overlaps in std::string and unset std::optional members that
+# are not there (GCC bugs 105329, 105593).
 WARN := -Wall -Wextra -Werror -Wnon-virtual-dtor -Wshadow=compatible-local \
   -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread \
   -Wno-restrict -Wno-maybe-uninitialized -Wno-subobject-linkage
@@ -138,18 +145,13 @@ PCH_test := $(PCH_BASE) catch2/catch.hpp
 PROFILES := fast small catching test mutable
 
 else ifneq ($(filter quick debug sanitized,$(VARIANT)),)
-# Debian 12 has version 22 only among its security updates.
-CLANG := $(if $(shell command -v clang++-22),22,19)
-COMPILER := clang++-$(CLANG)
-CC := $(CCACHE) clang-$(CLANG)
-COMPILER_PACKAGES := clang-$(CLANG) lld-$(CLANG) \
-  $(if $(SAN),libclang-rt-$(CLANG)-dev)
-# One version cannot read the other's precompiled headers.
-FLAG_FILES += $(OUT)/$(COMPILER).used
-$(OUT)/$(COMPILER).used:
-	@mkdir -p $(@D) && rm -f $(@D)/*.used && touch $@
+COMPILER := clang++-22
+CC := $(CCACHE) clang-22
+COMPILER_PACKAGES := clang-22 lld-22 $(if $(SAN),libclang-rt-22-dev)
+# By itself, clang takes the library of Debian's GCC.
+WITH_GCC := --gcc-install-dir=$(GCC_FOLDER)
 DEPS := deps
-LINK := -fuse-ld=lld
+LINK := -fuse-ld=lld $(WITH_GCC)
 LENIENT := -fdelayed-template-parsing -Wno-delayed-template-parsing-in-cxx20
 # Without a time stamp ccache can compare precompiled headers.
 PCH_OPTIONS := -fpch-instantiate-templates -Xclang -fno-pch-timestamp
@@ -159,10 +161,6 @@ export CCACHE_BASEDIR := $(CURDIR)
 
 ifneq ($(VARIANT),sanitized)
 WARN := -Wall -Wextra -Wno-unused-lambda-capture -Wno-for-loop-analysis
-# Debian 12's std::stable_sort calls a function that its library has deprecated.
-# This is also empty on a new machine, where clang is not installed yet.
-NEW_LIBRARY := $(shell $(COMPILER) -v 2>&1 | grep 'Selected GCC.*/1[3-9]')
-WARN += $(if $(NEW_LIBRARY),,-Wno-deprecated-declarations)
 ifeq ($(VARIANT),quick)
 GROUPS := -v depth=1 -v most=160 -v test_depth=4 -v most_tests=64
 OPT := -O0 -fno-addrsig
@@ -223,7 +221,7 @@ CXX := $(HUGE_PAGES) $(HERE) $(CCACHE) $(COMPILER)
 SECTIONS ?= -ffunction-sections -fdata-sections
 # clangd and clang-tidy read compile_flags.txt too. They need its -xc++ for
 # headers; g++ would link after precompiling one.
-CXXFLAGS := $(filter-out -xc++,$(strip $(file <compile_flags.txt))) $(OPT) \
-  $(WARN) $(SECTIONS)
+CXXFLAGS := $(filter-out -xc++,$(strip $(file <compile_flags.txt))) \
+  $(WITH_GCC) $(OPT) $(WARN) $(SECTIONS)
 CFLAGS := $(OPT) $(COVERAGE) -w -I/usr/share/include/llhttp $(SECTIONS)
 LDFLAGS = $(LINK) -Wl,--gc-sections -Wl,--as-needed -Wl,-z,relro,-z,now

@@ -17,8 +17,8 @@ endif
 # Debian 12 ships llhttp as source, later releases as a library.
 LLHTTP_LIB := $(if $(DEBIAN_12),,-lllhttp)
 # Each library has a line in libraries.txt. -lresolv: tests read DNS answers with it.
-CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lfmt \
-  -labsl_time_zone
+# -lstdc++exp has std::stacktrace.
+CORE_LIBS := -lsodium -lcrypto -lresolv -lre2 -lyaml -lcrypt -lstdc++exp $(RUN_PATH)
 # As a shared library, libarchive would load libxml2 and ICU into every agent.
 ARCHIVE_LIBS := $(patsubst %,-l:lib%.a,archive lzma zstd lz4 bz2 nettle acl)
 LIBS := -luv -lssl -lwslay -lnghttp2 -lmnl $(ARCHIVE_LIBS) -lz -lSQLiteCpp -lsqlite3 \

@@ -46,13 +46,13 @@ def suite(name: str, *arguments: str) -> Step:
     return Step(name, ['make', *arguments], periods=3)
 
 
-def fresh(release: int, name: str, goal: str, *options: str) -> Step:
-    return Step(f'debian-{release}-{name}', ['tests/fresh_machine.sh', *options, str(release), 'make', goal])
+def fresh(release: int, name: str, goal: str) -> Step:
+    return Step(f'debian-{release}-{name}', ['tests/fresh_machine.sh', str(release), 'make', goal])
 
 
 def fresh_steps(release: int) -> list[Step]:
-    return [fresh(release, 'demo', 'demo'), fresh(release, 'test', 'test'), fresh(release, 'build', 'all', '--tools'),
-            dataclasses.replace(fresh(release, 'test-all', 'test-all', '--tools'), periods=3)]
+    return [fresh(release, 'demo', 'demo'), fresh(release, 'test', 'test'), fresh(release, 'build', 'all'),
+            dataclasses.replace(fresh(release, 'test-all', 'test-all'), periods=3)]
 
 
 def sanitized_steps() -> list[Step]:
@@ -83,7 +83,7 @@ def all_steps() -> list[Step]:
         suite('real', 'test-real'), suite('soak', 'soak'),
         *(make(f'guest-{part}', 'guest-test', f'ONLY={part}') for part in ('package', 'signals', 'standby', 'maintenance', 'upgrade')),
         suite('guest-network', 'guest-test', 'ONLY=network'),
-        *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs', '--tools'),
+        *fresh_steps(12), *fresh_steps(13), fresh(13, 'build-bench', 'bench-programs'),
         make('build-arm64', 'ARCH=arm64', 'deb'), make('dist', 'dist-test'), suite('install', 'install-test'), suite('arm64', 'ARCH=arm64', 'unit'),
         make('sim', 'sim', 'SIM_SEEDS=200', 'SIM_FROM=201'),  # `make test-all` runs the first 200
         make('sim-gossip', 'sim-gossip', 'SIM_SEEDS=100'), make('sim-client', 'sim-client', 'SIM_SEEDS=5000'),

@@ -6,15 +6,14 @@
 set -eu
 release=$(sed -n 's/^VERSION_ID="\([0-9]*\).*/\1/p' /etc/os-release)
 libraries=$(awk -v release="${release:-99}" '!/^#/ && $3 <= release + 0 { print $2 }' "$(dirname "$0")/../.make/libraries.txt")
-required="g++ make ccache git patch $libraries rapidjson-dev libspdlog-dev catch2 esbuild node-mithril node-xterm
+required="binutils make ccache git patch $libraries rapidjson-dev catch2 esbuild node-mithril node-xterm
   libjs-codemirror sqlite3 curl openssl iproute2 busybox-static mount procps python3 containernetworking-plugins iptables nftables restic"
 programs="runc golang-github-containers-common docker.io docker-registry apache2-utils podman
-  default-jre-headless qemu-system-x86 seabios postgresql python3-grpcio python3-protobuf faketime nodejs chromium"
+  default-jre-headless qemu-system-x86 seabios postgresql python3-grpcio python3-protobuf faketime chromium"
 if [ "$release" = 12 ]; then
   required="$required node-llhttp"
   optional="libmimalloc2.0" # makes servers faster
 else
-  required="$required tzdata-legacy"
   programs="$programs docker-cli"
   optional=""
 fi

@@ -13,7 +13,7 @@ STACK := $(if $(SAN),ulimit -s 65536 &&)
 CATCH := build/catch-$(COMPILER)/main.o
 $(CATCH): tests/main.cpp tests/support/skip.h | $(DEPS)
 	@mkdir -p $(@D)
-	$(Q)$(CCACHE) $(COMPILER) -std=c++23 -O0 -I. -idirafter tests/catch3 -c $< -o $@
+	$(Q)$(CCACHE) $(COMPILER) $(WITH_GCC) -std=c++23 -O0 -I. -idirafter tests/catch3 -c $< -o $@
 
 # ---- unit tests ----
 # Each part links only what it may use, so the linker too proves `core` pure.
@@ -230,7 +230,7 @@ dist-test: dist
 install-test: deb
 	@tests/fresh_machine.sh 12 tests/dist/installed.sh package \
 	  3<"$$(ls -t $(DIST)/*_$(ARCH).deb | head -n 1)"
-	@tests/fresh_machine.sh --tools 12 tests/dist/installed.sh clone
+	@tests/fresh_machine.sh 12 tests/dist/installed.sh clone
 
 # ---- fuzzing ----
 

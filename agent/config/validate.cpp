@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // The rules for configurations. The error texts are Nomad's, which scripts and people know.
-#include <fmt/format.h>
 #include <algorithm>
 #include <cctype>
+#include <format>
 #include <iterator>
 
 #include "agent/config/addresses.h"
@@ -260,7 +260,7 @@ Status check_cloud(const Client& c) {
 Status check_standby_lease(core::Duration lease) {
   using core::limits::kServersLease, core::limits::kStandbyLease;
   if (lease >= kServersLease && lease <= kStandbyLease) return Unit{};
-  return broken(fmt::format("client.standby_lease must be from {} to {}, not {}",
+  return broken(std::format("client.standby_lease must be from {} to {}, not {}",
                             core::format_duration(kServersLease), core::format_duration(kStandbyLease),
                             core::format_duration(lease)));
 }
@@ -275,7 +275,7 @@ Status check_client(const Client& c) {
   const auto first = c.min_dynamic_port == 0 ? 20000 : c.min_dynamic_port;
   const auto last = c.max_dynamic_port == 0 ? 32000 : c.max_dynamic_port;
   if (first < 1 || last > 65535 || first > last)
-    return broken(fmt::format(
+    return broken(std::format(
         "client.min_dynamic_port and max_dynamic_port must be a range within 1 to 65535, not {} to {}", first,
         last));
   if (!c.join.start_join.empty()) return broken("start_join is not supported for Nomad clients");

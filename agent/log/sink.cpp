@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/log/sink.h"
 
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 #include <vector>
 
@@ -43,21 +41,17 @@ std::string_view padded(core::Level level) {
 // If the start takes longer, the lines are shown before the banner, since they say what it is waiting for.
 constexpr core::Duration kHeldMax = std::chrono::seconds(2);
 
+// One write, so that lines of several processes do not mix. A log that cannot be written stops nothing.
+void print_line(std::string line) {
+  line += '\n';
+  std::fwrite(line.data(), 1, line.size(), stdout);
+  std::fflush(stdout);
+}
+
 }  // namespace
 
-struct LogSink::Out {
-  spdlog::logger logger{"agent", std::make_shared<spdlog::sinks::stdout_sink_st>()};
-  bool held = true;
-  core::WallTime held_since;
-  std::vector<std::string> waiting;
-};
-
 LogSink::LogSink(Options options, std::function<core::WallTime()> wall)
-    : options_(options), wall_(std::move(wall)), out_(std::make_unique<Out>()), least_(options.level) {
-  out_->logger.set_pattern("%v");
-  out_->logger.set_level(spdlog::level::trace);
-  out_->logger.flush_on(spdlog::level::trace);
-}
+    : options_(options), wall_(std::move(wall)), least_(options.level) {}
 
 LogSink::~LogSink() { release(); }
 
@@ -121,12 +115,12 @@ void LogSink::write(core::Level level, std::string_view text) {
   if (level < options_.level) return;
   auto line =
       (options_.journal ? std::string(journal_prefix(level)) : "") + format(level, text, options_.json);
-  if (out_->held) {
-    if (out_->waiting.empty()) out_->held_since = wall_();
-    out_->waiting.push_back(std::move(line));
-    if (wall_() - out_->held_since > kHeldMax) release();
+  if (held_) {
+    if (waiting_.empty()) held_since_ = wall_();
+    waiting_.push_back(std::move(line));
+    if (wall_() - held_since_ > kHeldMax) release();
   } else {
-    out_->logger.info("{}", line);
+    print_line(std::move(line));
   }
   if (!outlets_.empty()) tell_outlets(level, text);
 }
@@ -138,8 +132,8 @@ void LogSink::tell_outlets(core::Level level, std::string_view text) {
 }
 
 void LogSink::release() {
-  out_->held = false;
-  for (const auto& line : std::exchange(out_->waiting, {})) out_->logger.info("{}", line);
+  held_ = false;
+  for (auto& line : std::exchange(waiting_, {})) print_line(std::move(line));
 }
 
 }  // namespace agent

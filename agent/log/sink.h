@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Writes log lines to stdout in Nomad's layout, through spdlog. At the start, lines are held back until the
+// Writes log lines to stdout in Nomad's layout. At the start, lines are held back until the
 // banner is printed, so that the two do not mix, but for two seconds at most.
 #pragma once
 
@@ -52,10 +52,11 @@ class LogSink final : public core::Sink {
     Line line;
   };
 
-  struct Out;
   Options options_;
   std::function<core::WallTime()> wall_;
-  std::unique_ptr<Out> out_;
+  bool held_ = true;
+  core::WallTime held_since_;
+  std::vector<std::string> waiting_;
   std::vector<Outlet> outlets_;
   std::vector<std::weak_ptr<Listener>> listeners_;
   core::Level least_;  // the lowest that is needed

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/metrics/process_use.h"
 
-#include <fmt/format.h>
 #include <malloc.h>
 #include <sys/resource.h>
 #include <unistd.h>
 #include <filesystem>
+#include <format>
 #include <fstream>
 
 #include "agent/process/heap.h"
@@ -35,7 +35,7 @@ std::string process_series() {
   std::ifstream("/proc/self/statm") >> pages;
   std::string out;
   const auto add = [&](const char* name, const char* type, auto value) {
-    out += fmt::format("# HELP process_{0} process_{0}\n# TYPE process_{0} {1}\nprocess_{0} {2}\n", name,
+    out += std::format("# HELP process_{0} process_{0}\n# TYPE process_{0} {1}\nprocess_{0} {2}\n", name,
                        type, value);
   };
   add("cpu_seconds_total", "counter", seconds(used.ru_utime) + seconds(used.ru_stime));

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/vault/vault_api.h"
 
-#include <fmt/format.h>
-
 #include <cstdlib>
+#include <format>
 #include <utility>
 
 #include "core/base/limits.h"
@@ -49,7 +48,7 @@ void Api::start_queued() {
     if (started.ok()) continue;
     const Error error{
         Errc::unavailable,
-        fmt::format("Vault at {}: {}", core::with_origins_only(config_.address), started.error().detail)};
+        std::format("Vault at {}: {}", core::with_origins_only(config_.address), started.error().detail)};
     loop_.defer(lifetime_.guard([done = queued_.front().done, error] { done(error); }));
   }
 }
@@ -103,7 +102,7 @@ void Api::on_response(Exchange exchange, const core::Result<net::http::Response>
   if (!response.ok())
     return finish(Error{
         Errc::unavailable,
-        fmt::format("Vault at {}: {}", core::with_origins_only(config_.address), response.error().detail)});
+        std::format("Vault at {}: {}", core::with_origins_only(config_.address), response.error().detail)});
   if (!core::vault::is_redirect(response->status))
     return finish(core::vault::response_body(response->status, response->body.text()));
   auto target = core::vault::redirect_target(exchange.url, response->headers.find("Location").value_or(""),

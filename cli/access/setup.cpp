@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // `setup consul` and `setup vault`: configure Consul and Vault so that tasks can log in with their workload
 // identities.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "cli/call.h"
 #include "cli/command.h"
@@ -65,7 +66,7 @@ class Remote {
     if (answer->status == 404 && method == Method::get) return std::string();
     if (answer->status / 100 == 2) return answer->body.text();
     return core::invalid(
-        fmt::format("{} answers {} to {}: {}", where(), answer->status, path, answer->body.text()));
+        std::format("{} answers {} to {}: {}", where(), answer->status, path, answer->body.text()));
   }
 
  private:
@@ -110,7 +111,7 @@ std::optional<int> unless_agreed(const Call& call, const Remote& remote, const s
   if (call.has("y")) return std::nullopt;
   for (const auto& object : objects) call.out("  " + object.what);
   return unless_confirmed(
-      call.context, fmt::format("{} these in {}?", call.has("destroy") ? "Delete" : "Create", remote.where()),
+      call.context, std::format("{} these in {}?", call.has("destroy") ? "Delete" : "Create", remote.where()),
       "Nothing was changed");
 }
 
@@ -132,11 +133,11 @@ Result<Keys> keys_of(const Call& call) {
 std::vector<Object> consul_objects(const Keys& keys) {
   const auto rule = [](const char* who, const char* type, const std::string& name, const char* selector) {
     return Object{
-        fmt::format("the binding rule for {}", who),
+        std::format("the binding rule for {}", who),
         "acl/binding-rules?authmethod=nomad-workloads",
         json_text(name),
         "acl/binding-rule",
-        fmt::format(R"({{"AuthMethod":"nomad-workloads","BindType":"{}","BindName":"{}","Selector":{}}})",
+        std::format(R"({{"AuthMethod":"nomad-workloads","BindType":"{}","BindName":"{}","Selector":{}}})",
                     type, name, json_text(selector)),
         ""};
   };
@@ -151,7 +152,7 @@ std::vector<Object> consul_objects(const Keys& keys) {
        R"({"Name":"nomad-default-tasks","Policies":[{"Name":"policy-nomad-tasks"}]})",
        "acl/role/name/nomad-default-tasks"},
       {"the auth method nomad-workloads", "acl/auth-methods", json_text("nomad-workloads"), "acl/auth-method",
-       fmt::format(R"({{"Name":"nomad-workloads","Type":"jwt","Config":{{"JWKSURL":{},"JWKSCACert":{},)"
+       std::format(R"({{"Name":"nomad-workloads","Type":"jwt","Config":{{"JWKSURL":{},"JWKSCACert":{},)"
                    R"("JWTSupportedAlgs":["RS256","EdDSA"],"BoundAudiences":["consul.io"],"ClaimMappings":{{)"
                    R"("nomad_namespace":"nomad_namespace","nomad_job_id":"nomad_job_id",)"
                    R"("nomad_task":"nomad_task","nomad_service":"nomad_service"}}}}}})",
@@ -193,12 +194,12 @@ std::vector<Object> vault_objects(const Keys& keys, const std::string& engine, c
   const auto own = claim("nomad_namespace") + "/" + claim("nomad_job_id");
   std::string rules;
   for (const auto& path : {"/data/" + own, "/data/" + own + "/*"})
-    rules += fmt::format("path \"{}{}\" {{ capabilities = [\"read\"] }}\n", engine, path);
-  rules += fmt::format("path \"{}/metadata/{}/*\" {{ capabilities = [\"list\"] }}\n", engine, own);
+    rules += std::format("path \"{}{}\" {{ capabilities = [\"read\"] }}\n", engine, path);
+  rules += std::format("path \"{}/metadata/{}/*\" {{ capabilities = [\"list\"] }}\n", engine, own);
   return {{"the auth method jwt-nomad", "sys/auth", R"("jwt-nomad/")", "sys/auth/jwt-nomad",
            R"({"type":"jwt"})", "sys/auth/jwt-nomad"},
           {"the configuration of jwt-nomad", "auth/jwt-nomad/config", "jwks_url", "auth/jwt-nomad/config",
-           fmt::format(R"({{"jwks_url":{},"jwks_ca_pem":{},"jwt_supported_algs":["RS256","EdDSA"],)"
+           std::format(R"({{"jwks_url":{},"jwks_ca_pem":{},"jwt_supported_algs":["RS256","EdDSA"],)"
                        R"("default_role":"nomad-workloads"}})",
                        keys.url, keys.authority),
            ""},

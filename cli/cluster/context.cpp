@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 // `context list`, `use`, `set` and `delete`.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "cli/call.h"
 #include "cli/contexts.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 #include "core/model/access/members.h"
 #include "net/tls/certificates.h"
 
@@ -31,7 +30,7 @@ core::Result<int> list_contexts(Call& call) {
                     context.token.empty()     ? ""
                     : call.has("show-tokens") ? context.token
                                               : "stored",
-                    fmt::to_string(fmt::join(context.fallbacks, ","))});
+                    core::join(context.fallbacks, ",")});
   call.out(contexts.all.empty() ? "No contexts" : call.table(std::move(rows)));
   return 0;
 }

@@ -2,9 +2,8 @@
 // `doctor`: asks the agents for their facts, and prints what core/server/cluster/diagnosis.h finds in them.
 #include "cli/cluster/doctor.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "agent/run.h"
 #include "cli/call.h"
@@ -154,7 +153,7 @@ class Examination {
     simulates_ = std::cmp_less_equal(up, core::limits::kLossesSimulatedMax);
     if (facts_.down_nodes.empty() || up > most)
       findings_.push_back({"nodes", Verdict::ok,
-                           fmt::format("{} up, {} checked", up, std::clamp<std::int64_t>(most, 0, up))});
+                           std::format("{} up, {} checked", up, std::clamp<std::int64_t>(most, 0, up))});
   }
 
   // A token that may not ask is no reason for a warning: the finding is about jobs that it cannot read.

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/cluster/doctor_table.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 
 #include "cli/text/readable_error.h"
+#include "core/base/text/join.h"
 
 namespace cli::enroll {
 namespace {
@@ -35,8 +34,8 @@ void add_risks(const std::vector<LossFinding>& losses, bool folded, std::vector<
       rows.push_back({"risk", "outage", loss.sentence()});
     else if (loss.job == same.front())
       rows.push_back({"risk", "outage",
-                      fmt::format("without {}: {} jobs stop, wholly or in part: {}", loss.node, same.size(),
-                                  fmt::join(same, ", "))});
+                      std::format("without {}: {} jobs stop, wholly or in part: {}", loss.node, same.size(),
+                                  core::join(same, ", "))});
   }
   for (const auto& loss : losses)
     if (loss.kind == LossFinding::Kind::unknown) rows.push_back({"unknown", kLossCheck, loss.sentence()});
@@ -73,7 +72,8 @@ std::vector<Row> finding_rows(const std::vector<Finding>& findings, const std::v
     else if (folded && !doubtful.contains(finding.check))
       well.insert(finding.check);
   }
-  if (!well.empty()) rows.push_back({"ok", "", fmt::format("{} (-verbose has more)", fmt::join(well, ", "))});
+  if (!well.empty())
+    rows.push_back({"ok", "", std::format("{} (-verbose has more)", core::join(well, ", "))});
   return rows;
 }
 

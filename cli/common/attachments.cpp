@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/common/attachments.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <set>
 
 #include "cli/common/job_file.h"
@@ -36,7 +35,7 @@ class AttachmentReader {
         files_.size() >= core::limits::kAttachedFilesMax)
       return core::Error{
           core::Errc::too_large,
-          fmt::format("{} has more than {} MiB or {} files, the limit for the attachments of a job",
+          std::format("{} has more than {} MiB or {} files, the limit for the attachments of a job",
                       root_.string(), core::limits::kAttachedBytesMax / core::limits::kMiB,
                       core::limits::kAttachedFilesMax)};
     files_.push_back({path, folder, static_cast<std::uint32_t>(status.permissions()) & 0777U, ""});

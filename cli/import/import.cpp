@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: MPL-2.0
 // `operator import`.
-#include <fmt/format.h>
 
-#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "agent/run.h"
 #include "cli/call.h"
 #include "cli/import/importer.h"
 #include "cli/text/plain_text.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 
 namespace cli::takeover {
 namespace {
 
 std::string one_line(const std::string& text) {
-  return plain_word(fmt::format("{}", fmt::join(core::ascii::fields(text), " ")));
+  return plain_word(core::join(core::ascii::fields(text), " "));
 }
 
 // Returns whether the files would be refused.
@@ -49,9 +49,9 @@ bool print_items(const Call& call, const Importer& importer) {
       rows.push_back({item.kind, one_line(item.name), words[outcome], one_line(item.note)});
   }
   std::vector<std::string> sums;
-  for (std::size_t i = 0; i < words.size(); ++i) sums.push_back(fmt::format("{} {}", counts[i], words[i]));
+  for (std::size_t i = 0; i < words.size(); ++i) sums.push_back(std::format("{} {}", counts[i], words[i]));
   if (rows.size() > 1) call.out(call.table(std::move(rows), {}, "") + "\n");
-  call.out(fmt::format("{}", fmt::join(sums, ", ")));
+  call.out(core::join(sums, ", "));
   return counts.back() != 0;
 }
 

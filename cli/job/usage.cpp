@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 // `job usage` and `top`: what tasks and nodes have used, compared with what is reserved.
-#include <fmt/format.h>
 
-#include <fmt/ranges.h>
 #include <algorithm>
+#include <format>
 
 #include "cli/call.h"
 #include "cli/commands.h"
 #include "cli/common/traffic.h"
 #include "cli/moment.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/join.h"
 #include "core/usage/summary.h"
 
 namespace cli {
@@ -44,10 +44,10 @@ core::Result<Reply> ask_for_usage(const Call& call, const std::string& path, Api
                      "Error reading usage: the agent does not know this request; it needs release 0.4"};
 }
 
-std::string whole(double figure) { return fmt::format("{:.0f}", figure); }
-std::string throttling_of(const Use& use) { return fmt::format("{:.0f}%", 100 * use.throttled_share()); }
+std::string whole(double figure) { return std::format("{:.0f}", figure); }
+std::string throttling_of(const Use& use) { return std::format("{:.0f}%", 100 * use.throttled_share()); }
 std::string share_of(double part, std::int64_t all) {
-  return all > 0 ? fmt::format("{:.0f} ({:.0f}%)", part, 100 * part / static_cast<double>(all)) : whole(part);
+  return all > 0 ? std::format("{:.0f} ({:.0f}%)", part, 100 * part / static_cast<double>(all)) : whole(part);
 }
 
 const Row kUseHeadings{"CPU MHz", "Peak", "Memory MiB", "Peak", "Throttled", "OOM Kills"};
@@ -66,9 +66,9 @@ Row with_use(Row row, const Use& use) {
 // The lines of a `resources` block, and why.
 std::string advice_text(const core::usage::Advice& advice) {
   std::vector<std::string> settings;
-  if (advice.cpu > 0) settings.push_back(fmt::format("cpu = {}", advice.cpu));
-  if (advice.memory_mb > 0) settings.push_back(fmt::format("memory = {}", advice.memory_mb));
-  return fmt::format("{} ({})", fmt::join(settings, ", "), fmt::join(advice.reasons, "; "));
+  if (advice.cpu > 0) settings.push_back(std::format("cpu = {}", advice.cpu));
+  if (advice.memory_mb > 0) settings.push_back(std::format("memory = {}", advice.memory_mb));
+  return std::format("{} ({})", core::join(settings, ", "), core::join(advice.reasons, "; "));
 }
 
 // Joins neighbouring points, so that the table fits on a screen.
@@ -85,7 +85,7 @@ std::vector<Row> rows_by_time(const core::usage::TaskUsage& task, core::Duration
 }
 
 void show_task_usage(const Call& call, const core::usage::TaskUsage& task, core::Duration step) {
-  call.out(fmt::format("Task {}.{}: {} running; each reserves {} MHz and {} MiB", task.group, task.task,
+  call.out(std::format("Task {}.{}: {} running; each reserves {} MHz and {} MiB", task.group, task.task,
                        task.running, task.fit.reserved.cpu, task.fit.reserved.memory_mb));
   if (!task.points.empty() && step > core::Duration::zero()) call.out(call.table(rows_by_time(task, step)));
   std::vector<Row> rows{with_cells({"Alloc ID", "Node", "Status"}, kUseHeadings)};
@@ -94,7 +94,7 @@ void show_task_usage(const Call& call, const core::usage::TaskUsage& task, core:
       rows.push_back(with_use({call.id(one.alloc), one.node, one.running ? "running" : "ended"}, one.use));
   const auto hidden = task.instances.size() + 1 - rows.size();
   call.out("\n" + call.table(std::move(rows)));
-  if (hidden > 0) call.out(fmt::format("and {} more; -verbose lists them", hidden));
+  if (hidden > 0) call.out(std::format("and {} more; -verbose lists them", hidden));
   if (task.advice) call.say("\nSuggested resources: " + advice_text(*task.advice));
 }
 
@@ -105,11 +105,11 @@ int tell_of_silent_nodes(const Call& call, const core::usage::Report& report) {
     if (node.name.empty())
       ++unnamed;
     else
-      call.err(fmt::format("No usage from node {}: {}", node.name, node.reason));
-  if (unnamed > 0) call.err(fmt::format("No usage from {} node(s) that the token may not see", unnamed));
+      call.err(std::format("No usage from node {}: {}", node.name, node.reason));
+  if (unnamed > 0) call.err(std::format("No usage from {} node(s) that the token may not see", unnamed));
   if (report.not_asked > 0)
     call.err(
-        fmt::format("{} node(s) without a known allocation of the job were not asked; -all-nodes asks them",
+        std::format("{} node(s) without a known allocation of the job were not asked; -all-nodes asks them",
                     report.not_asked));
   return report.silent.empty() ? 0 : 2;
 }

@@ -3,14 +3,14 @@
 //
 // ASSERT: a condition that only a bug of ours can break. UNREACHABLE: a branch that is never taken. PANIC:
 // continuing would be unsafe (failed fsync, corrupt committed entry); the next start recovers as after any
-// crash. All three print one line to stderr and abort.
+// crash. All three print their message and a stack trace to stderr, and abort.
 #pragma once
 
 #include <string_view>
 
 namespace core {
 
-// Prints "<file>:<line>: <kind>: <what>" to stderr and aborts the process.
+// Prints "<file>:<line>: <kind>: <what>" and the callers to stderr, and aborts the process.
 [[noreturn]] void crash(const char* file, int line, const char* kind, std::string_view what) noexcept;
 
 }  // namespace core

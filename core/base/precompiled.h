@@ -2,14 +2,13 @@
 // The standard headers that nearly every file needs, compiled once (.make/flags.mk): a third of the build's
 // time. Never included by name; `make standalone` finds files that lack an include of their own.
 
-#include <fmt/core.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <cstring>
+#include <format>
 #include <functional>
 #include <map>
 #include <memory>

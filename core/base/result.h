@@ -49,6 +49,10 @@ struct Error {
 inline Error invalid(std::string detail) { return {Errc::invalid, std::move(detail)}; }
 // Quotes what a user wrote, for the detail of an error.
 inline std::string quoted(std::string_view text) { return "\"" + std::string(text) + "\""; }
+// Without these, argument-dependent lookup would prefer std::quoted.
+inline std::string quoted(const std::string& text) { return quoted(std::string_view(text)); }
+inline std::string quoted(std::string& text) { return quoted(std::string_view(text)); }
+inline std::string quoted(const char* text) { return quoted(std::string_view(text)); }
 
 // Same code, with "<where>: " put before the detail.
 Error within(std::string_view where, Error error);
@@ -155,12 +159,3 @@ inline Status ok_status() { return Unit{}; }
   auto name = (__VA_ARGS__);                      \
   if (!name.ok()) return std::move(name).error(); \
   declaration = std::move(name).value()
-
-// Here <chrono> declares std::quoted, which argument-dependent lookup would prefer to core::quoted.
-#if _GLIBCXX_RELEASE >= 13
-namespace core {
-inline std::string quoted(const std::string& text) { return quoted(std::string_view(text)); }
-inline std::string quoted(std::string& text) { return quoted(std::string_view(text)); }
-inline std::string quoted(const char* text) { return quoted(std::string_view(text)); }
-}  // namespace core
-#endif

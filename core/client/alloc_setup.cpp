@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/alloc_setup.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/client/csi/mounts.h"
 
@@ -98,7 +98,7 @@ void AllocSetup::on_copied(Entry& entry, const Replied& in) {
   const auto& previous = entry.alloc->previous_allocation->text;
   const auto failed_before = std::exchange(entry.failure, {});
   if (in.result.ok()) {
-    entry.note = fmt::format("Migrated the data of allocation {}", previous);
+    entry.note = std::format("Migrated the data of allocation {}", previous);
     return advance(entry);
   }
   const auto& error = in.result.error();
@@ -106,15 +106,15 @@ void AllocSetup::on_copied(Entry& entry, const Replied& in) {
       {"error", error});
   if (error.code == Errc::not_found && !entry.survivors.empty()) {
     entry.note =
-        fmt::format("Starting with what allocation {} has left, without the data of allocation {}: {}",
+        std::format("Starting with what allocation {} has left, without the data of allocation {}: {}",
                     entry.survivors.back().text, previous, error.detail);
     return enter(entry, Stage::clearing, entry.survivors);
   }
   if (error.code == Errc::not_found) {
-    entry.note = fmt::format("Starting without the data of allocation {}: {}", previous, error.detail);
+    entry.note = std::format("Starting without the data of allocation {}: {}", previous, error.detail);
   } else {
     entry.failure =
-        fmt::format("Cannot copy the data of allocation {}, trying again: {}", previous, error.detail);
+        std::format("Cannot copy the data of allocation {}, trying again: {}", previous, error.detail);
     if (entry.failure != failed_before)
       out_.remarks.push_back({{entry.alloc->id, ""}, "Waiting", entry.failure});
   }

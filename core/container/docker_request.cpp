@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/container/docker_request.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/fields.h"
+#include "core/base/text/join.h"
 #include "core/model/job/properties.h"
 #include "core/model/job/signals.h"
 
@@ -145,11 +144,11 @@ void say_mounts(RequestObject& out, const Spec& spec, const DockerTarget& target
     if (!mount.short_form) {
       blocks.push_back(mount);
     } else if (mount.kind == Mount::Kind::tmpfs) {
-      tmpfs[mount.target] = fmt::format("{}", fmt::join(options, ","));
+      tmpfs[mount.target] = join(options, ",");
     } else {
       if (!spec.engine.selinux_label.empty()) options.push_back(spec.engine.selinux_label);
-      binds.push_back(fmt::format("{}:{}{}{}", mount.source, mount.target, options.empty() ? "" : ":",
-                                  fmt::join(options, ",")));
+      binds.push_back(std::format("{}:{}{}{}", mount.source, mount.target, options.empty() ? "" : ":",
+                                  join(options, ",")));
     }
   }
   out.say("Binds", binds).say("VolumeDriver", spec.engine.volume_driver).say("Tmpfs", tmpfs);
@@ -163,7 +162,7 @@ PortBindings bindings_of(const std::vector<Port>& ports) {
   PortBindings out;
   for (const auto& port : ports)
     for (std::int64_t i = 0; i < port.count; ++i) {
-      auto& binding = out[fmt::format("{}/{}", port.inside + i, port.protocol)].emplace_back();
+      auto& binding = out[std::format("{}/{}", port.inside + i, port.protocol)].emplace_back();
       if (!port.ip.empty()) binding["HostIp"] = port.ip;
       binding["HostPort"] = std::to_string(port.outside + i);
     }

@@ -2,7 +2,7 @@
 // The local time in a time zone, given by its name in tzdata.
 #pragma once
 
-#include <memory>
+#include <chrono>
 #include <string_view>
 
 #include "core/base/time.h"
@@ -23,7 +23,7 @@ class Zone {
   Stretch at(WallTime time) const;
 
  private:
-  std::shared_ptr<const void> entry_;  // the library's rules of the zone; null: UTC
+  const std::chrono::time_zone* rules_ = nullptr;  // null: UTC
 };
 
 }  // namespace core::cron

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/disks.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/health/problems.h"
 #include "core/model/node/disk_report.h"
@@ -47,7 +47,7 @@ std::string disk_remedy(const std::string& directory) {
 void add_disk_cause(const model::Node& node, Problem& problem) {
   const auto report = model::DiskReport::of(node);
   if (report.is_forecast)
-    problem.summary = fmt::format("{} {}: its disk is filling up", to_word(problem.kind), problem.name);
+    problem.summary = std::format("{} {}: its disk is filling up", to_word(problem.kind), problem.name);
   if (auto remedy = report.consumer ? consumer_remedy(node, *report.consumer) : ""; !remedy.empty())
     problem.remedy = std::move(remedy);
 }
@@ -72,7 +72,7 @@ Findings judge_disk_use(const model::StateView& view, const model::Allocation& a
   if (consumer->kind == DiskConsumer::Kind::container && group != nullptr &&
       consumer->task < group->tasks.size())
     instance.task = group->tasks[consumer->task].name;
-  instance.text = fmt::format("{} fills the disk of node {}: {}",
+  instance.text = std::format("{} fills the disk of node {}: {}",
                               instance.task.empty() ? "group " + alloc.task_group : "task " + instance.task,
                               node->name, condition->detail);
   out.all.push_back({model::Health::healthy, cause_of(alloc, instance)});

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/instance.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/health/crashes.h"
 #include "core/model/alloc/migration.h"
@@ -177,14 +176,14 @@ class Examination {
     if (down || loops) {
       find(loops ? Condition::crash_loop : Condition::failing,
            kind_of_end(task, loops ? CauseKind::crash_loop : CauseKind::task_failed), name,
-           fmt::format("task {} {}: {}", name, loops && !task.failed ? "keeps failing" : "failed",
+           std::format("task {} {}: {}", name, loops && !task.failed ? "keeps failing" : "failed",
                        model::end_of(task)));
       return true;
     }
     const auto until = recurring_until(crashes.lately, crashes.last_run, bounded(crashes.last));
     if (until && !reached(*until))
       find(Condition::ready, kind_of_end(task, CauseKind::recurring_crash), name,
-           fmt::format("task {} runs, but crashes again and again: {}", name, model::end_of(task)));
+           std::format("task {} runs, but crashes again and again: {}", name, model::end_of(task)));
     return false;
   }
 
@@ -195,17 +194,17 @@ class Examination {
       if (cause == CauseKind::none || (cause == CauseKind::throttled && is_batch())) continue;
       const bool fails = cause == CauseKind::process_stopped || cause == CauseKind::port_closed;
       find(fails ? Condition::failing : Condition::ready, cause, name,
-           fmt::format("task {}: {}", name, one.detail));
+           std::format("task {}: {}", name, one.detail));
     }
     if (const auto* failure = model::template_failure(task))
       find(Condition::ready, CauseKind::template_stale, name,
-           fmt::format("task {}: {}", name, failure->display_message));
+           std::format("task {}: {}", name, failure->display_message));
     if (!has_hook(name, model::LifecycleHook::prestart) || spec_of(name)->lifecycle->sidecar) return;
     const bool stuck = missed_deadline() ||
                        passed(task.started_at.at, is_batch() ? kBatchPrestartTimeout : healthy_deadline());
     find(stuck ? Condition::waiting : Condition::starting,
          stuck ? CauseKind::prestart_stuck : CauseKind::none, name,
-         fmt::format("prestart task {} has not ended, and the other tasks wait for it", name));
+         std::format("prestart task {} has not ended, and the other tasks wait for it", name));
   }
 
   void examine_start(const std::string& name, const TaskState& task, bool another_runs) {
@@ -220,9 +219,9 @@ class Examination {
         (fetches || !another_runs) &&
         (missed_deadline() || passed(last.time, std::max(kStartTimeout, healthy_deadline())));
     const bool stuck = stalled || cause == EventCause::obstacle || cause == EventCause::template_failure;
-    const auto text = fetches ? fmt::format("task {} has not started: it is being fetched or prepared", name)
+    const auto text = fetches ? std::format("task {} has not started: it is being fetched or prepared", name)
                       : stuck || waits
-                          ? fmt::format("task {} has not started: {}", name, last.display_message)
+                          ? std::format("task {} has not started: {}", name, last.display_message)
                           : "";
     if (find(stuck ? Condition::waiting : Condition::starting,
              stuck ? CauseKind::start_stuck : CauseKind::none, name, text) &&
@@ -245,7 +244,7 @@ class Examination {
          : of_port ? CauseKind::port_closed
                    : CauseKind::check_failing,
          task,
-         fmt::format("check {} of service {} fails{}{}", quoted(check.check), check.service,
+         std::format("check {} of service {} fails{}{}", quoted(check.check), check.service,
                      check.output.empty() ? "" : ": ", check.output));
   }
 

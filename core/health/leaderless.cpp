@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/leaderless.h"
 
-#include <fmt/format.h>
+#include <format>
 
 namespace core::health {
 
@@ -23,11 +23,11 @@ Problem no_leader_problem() {
 Problem leaderless_problem(std::size_t waiting) {
   auto out = no_leader_problem();
   if (waiting > 0)
-    out.detail = fmt::format(
+    out.detail = std::format(
         "{} of this machine {} not run, and cannot start until a majority of the servers is in contact: "
         "after a "
         "reboot, only the servers know whether its work has moved elsewhere.",
-        waiting == 1 ? "1 allocation" : fmt::format("{} allocations", waiting), waiting == 1 ? "does" : "do");
+        waiting == 1 ? "1 allocation" : std::format("{} allocations", waiting), waiting == 1 ? "does" : "do");
   return out;
 }
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/leads.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/feature.h"
@@ -126,7 +125,7 @@ class LeadSearch {
                        : health != nullptr ? "is " + health_text(*health) + ": " + health->reason
                                            : "";
     const bool by_hand = other.stop || is_empty(other);
-    add(LeadKind::dependency, fmt::format("job {}, {}, {}", other.id.text, relation, fault),
+    add(LeadKind::dependency, std::format("job {}, {}, {}", other.id.text, relation, fault),
         by_hand || health == nullptr ? WallTime{} : health->since.at, by_hand ? other.id.text : "");
   }
 
@@ -141,7 +140,7 @@ class LeadSearch {
         continue;
       if (!other)
         add(LeadKind::dependency,
-            fmt::format("job {}, {}, was stopped and purged, or has never existed", awaited->job.text,
+            std::format("job {}, {}, was stopped and purged, or has never existed", awaited->job.text,
                         kAwaited),
             {}, awaited->job.text);
       else if (is_unwell(*other))
@@ -168,7 +167,7 @@ class LeadSearch {
           std::ranges::none_of(job_.datacenters, has_node) || ++named > limits::kHealthCausesMax)
         return;
       add(LeadKind::dependency,
-          fmt::format("node {}, in the job's datacenter and pool, {}", node->name,
+          std::format("node {}, in the job's datacenter and pool, {}", node->name,
                       node->drain ? "is being drained"
                                   : "is ineligible; to use it: nomad node eligibility -enable " +
                                         node->id.text.substr(0, 8)));
@@ -183,14 +182,14 @@ class LeadSearch {
         failed = one;
     if (failed)
       add(LeadKind::change,
-          fmt::format("the deployment of version {} ended: {}", failed->job_version,
+          std::format("the deployment of version {} ended: {}", failed->job_version,
                       failed->status_description),
           failed->modify_time);
     auto problems = listed_route_problems(view_, job_);
     if (verdict_.problem) problems.push_back(&*verdict_.problem);
     if (std::ranges::any_of(problems,
                             [&](const Problem* one) { return follows_release(job_, one->since.at); }))
-      add(LeadKind::change, fmt::format("version {} was submitted", job_.version), job_.submit_time,
+      add(LeadKind::change, std::format("version {} was submitted", job_.version), job_.submit_time,
           job_.id.text);
   }
 
@@ -203,7 +202,7 @@ class LeadSearch {
         if (crashes.empty() || crashes.front()->time <= last.time.at) continue;
         task.events.erase(crashes.front().base(), task.events.cend());
         last.time = {task.events.back().time};
-        last.text = fmt::format("task {} of allocation {} on {}: {}", name, alloc->id.text.substr(0, 8),
+        last.text = std::format("task {} of allocation {} on {}: {}", name, alloc->id.text.substr(0, 8),
                                 alloc->node_name, model::end_of(task));
       }
     }

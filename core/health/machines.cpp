@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/machines.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/feature.h"
 #include "core/health/disks.h"
@@ -118,7 +117,7 @@ class NodeExamination {
       const bool missed = lost != past_.lost_drivers.end() && node_.takes_work() &&
                           (driver.detected || now_ - lost->second < kLostDriverShown);
       if (missed || is_used(name))
-        detail += fmt::format("{}driver {}: {}", detail.empty() ? "" : "; ", name, driver.health_description);
+        detail += std::format("{}driver {}: {}", detail.empty() ? "" : "; ", name, driver.health_description);
     }
     if (detail.empty()) return;
     add(Severity::warning, CauseKind::driver_unhealthy, " has a driver that does not work", std::move(detail),
@@ -159,7 +158,7 @@ class NodeExamination {
       if (finishes && deadline.set()) continue;
       if (now_ - progress < (blocked ? kDrainBlocked : finishes ? kDrainEndless : kDrainIdle)) continue;
       // Who may read nodes need not be allowed to read the job.
-      return add_stuck_drain(fmt::format("allocation {} {}", alloc->id.text.substr(0, 8),
+      return add_stuck_drain(std::format("allocation {} {}", alloc->id.text.substr(0, 8),
                                          blocked ? "stays until the replacements of its job are healthy"
                                          : finishes
                                              ? "of a batch job still runs, and the drain has no deadline"
@@ -227,7 +226,7 @@ std::vector<Problem> condition_problems(const Problem& machine, const model::Con
     auto problem = machine;
     const auto set = [&](CauseKind cause, const char* state, std::string remedy) {
       problem.cause = cause;
-      problem.summary = fmt::format("{} {}: {}", to_word(machine.kind), machine.name, state);
+      problem.summary = std::format("{} {}: {}", to_word(machine.kind), machine.name, state);
       problem.remedy = std::move(remedy);
     };
     using model::ConditionKind;

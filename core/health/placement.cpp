@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/placement.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/feature.h"
+#include "core/base/text/join.h"
 #include "core/health/feature_table.h"
 #include "core/model/job/ingress.h"
 #include "core/model/network/modes.h"
@@ -45,8 +44,7 @@ std::string unplaced_text(const model::StateView& view, const model::Job& job, c
                           const model::AllocMetric& metric) {
   auto out = "group " + group.name + " cannot be placed: " + model::failure_text(metric);
   if (metric.nodes_evaluated == 0)
-    out +=
-        fmt::format(" in datacenter {} and node pool {}", fmt::join(job.datacenters, " or "), job.node_pool);
+    out += std::format(" in datacenter {} and node pool {}", join(job.datacenters, " or "), job.node_pool);
   const auto filtered = [&](std::string_view part) {
     return std::ranges::any_of(metric.constraint_filtered,
                                [&](const auto& one) { return one.first.find(part) != std::string::npos; });

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/problems.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/feature.h"
 #include "core/base/limits.h"
 #include "core/base/limits/lost_machines.h"
+#include "core/base/text/join.h"
 #include "core/base/text/utf8.h"
 #include "core/health/feature_table.h"
 #include "core/health/leads.h"
@@ -95,7 +94,7 @@ std::string remedy_of(const model::StateView& view, const model::Job& job, const
   const auto alloc = cause.alloc.empty() ? nullptr : view.alloc(cause.alloc);
   if (alloc && cause.kind == CauseKind::node_lost && model::may_return(*alloc) &&
       model::absence(*alloc).awaits_reboot)
-    return fmt::format(
+    return std::format(
         "It has published ports, so it waits {} for its node. To replace it now: nomad alloc stop {}",
         format_duration(limits::kRebootAwaited), job_argument({job.ns, {alloc->id.text.substr(0, 8)}}));
   if (alloc && cause.kind == CauseKind::run_stuck)
@@ -116,7 +115,7 @@ bool may_come_from_release(CauseKind cause) {
 }
 
 std::string release_clause(const model::Job& job) {
-  return fmt::format("it began after the release of version {}", job.version);
+  return std::format("it began after the release of version {}", job.version);
 }
 
 bool is_critical(const model::JobHealth& job) {
@@ -166,7 +165,7 @@ Problem job_problem(const model::StateView& view, const model::Job& job, const m
                          .name = name,
                          .severity = is_critical(health) ? Severity::critical : Severity::warning,
                          .cause = known_to_servers(cause.kind, view),
-                         .summary = fmt::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
+                         .summary = std::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
                          .detail = health.reason,
                          .remedy = remedy_of(view, job, cause, homeless),
                          .since = health.since});
@@ -189,7 +188,7 @@ std::string describe(const Problem& problem, const model::StateView& view, WallT
   for (const auto& cause : verdict.causes) {
     add(cause_text(cause));
     if (cause.template_change)
-      lines.back() += fmt::format(", after a change of {}", fmt::join(cause.template_change->sources, ", "));
+      lines.back() += std::format(", after a change of {}", join(cause.template_change->sources, ", "));
   }
   if (lines.empty())
     add(problem.detail);  // a crash loop may be between two crashes by now
@@ -197,7 +196,7 @@ std::string describe(const Problem& problem, const model::StateView& view, WallT
     add(release_clause(*job));
   for (const auto& lead : verdict.leads)
     if (lead.kind == LeadKind::dependency) add(lead.text);
-  return fmt::format("{}", fmt::join(lines, "\n"));
+  return join(lines, "\n");
 }
 
 model::Record problem_record(const Problem& problem) {

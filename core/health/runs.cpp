@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/runs.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "core/base/limits.h"

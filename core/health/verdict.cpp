@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/verdict.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 
 #include "core/base/limits.h"
+#include "core/base/text/join.h"
 #include "core/base/text/utf8.h"
 #include "core/health/disks.h"
 #include "core/health/placement.h"
@@ -97,7 +96,7 @@ class Judge {
     const auto& first = out_.causes.front();
     out_.reason = utf8::repaired(std::string_view(first.text).substr(0, limits::kHealthReasonBytesMax));
     if (first.template_change)
-      out_.reason += fmt::format(", after a change of {}", fmt::join(first.template_change->sources, ", "));
+      out_.reason += std::format(", after a change of {}", join(first.template_change->sources, ", "));
     if (first.kind != CauseKind::none && job_.parent_id.empty()) {
       out_.problem = job_problem(view_, job_, out_, first, homeless_);
       if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
@@ -339,7 +338,7 @@ class Judge {
       return find(Health::deploying, {.text = "queued behind earlier dispatches (max_running)"});
     // That group has a finding of its own if it is in trouble.
     if (model::is_group_wait(text))
-      return find(Health::deploying, {.text = fmt::format("group {} waits for {}", group.name, text)});
+      return find(Health::deploying, {.text = std::format("group {} waits for {}", group.name, text)});
     const auto awaited = model::read_awaited(text);
     const auto other = awaited.ok() ? view_.job({job_.ns, awaited->job}) : nullptr;
     const auto* health = other ? model::stored_health(view_, key(*other)) : nullptr;
@@ -349,7 +348,7 @@ class Judge {
                                                                               : "";
     const bool hopeless = *fault != '\0';
     find(hopeless ? Health::blocked : Health::deploying,
-         {.text = fmt::format("group {} waits for {}{}{}", group.name, text,
+         {.text = std::format("group {} waits for {}{}{}", group.name, text,
                               hopeless ? ", and that job " : "", fault),
           .kind = hopeless ? CauseKind::dependency : CauseKind::none});
     recheck_at(now_ + kRecheckAwaited);
@@ -403,7 +402,7 @@ class Judge {
       return;
     }
     changed_ = std::max(changed_, latest->modify_time);
-    const auto summary = fmt::format("version {}: {}", latest->job_version, latest->status_description);
+    const auto summary = std::format("version {}: {}", latest->job_version, latest->status_description);
     if (latest->active()) {
       const bool remarkable = latest->status == model::DeploymentStatus::paused ||
                               std::ranges::any_of(latest->groups, [](const auto& group) {
@@ -411,7 +410,7 @@ class Judge {
                               });
       find(
           Health::deploying,
-          {.text = prefetching_ ? fmt::format("fetching the images and artifacts of version {}", job_.version)
+          {.text = prefetching_ ? std::format("fetching the images and artifacts of version {}", job_.version)
                    : remarkable ? summary
                                 : ""});
       return take(judge_rollout(view_, *latest, now_));
@@ -469,7 +468,7 @@ Cause cause_of(const model::Allocation& alloc, const Instance& instance) {
 
 std::string cause_text(const Cause& cause) {
   if (cause.alloc.empty()) return cause.text;
-  return fmt::format("allocation {} ({}) on {}: {}{}", cause.alloc.text.substr(0, 8), cause.alloc_name,
+  return std::format("allocation {} ({}) on {}: {}{}", cause.alloc.text.substr(0, 8), cause.alloc_name,
                      cause.node_name, cause.text, cause.progress.empty() ? "" : " (" + cause.progress + ")");
 }
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/health/waits.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/model/alloc/hand_over.h"
 #include "core/model/alloc/kept_container.h"
@@ -46,8 +45,8 @@ Findings judge_rollout(const model::StateView& view, const model::Deployment& de
   if (!known && !out.reached(deployment.modify_time + patience, now)) return out;
   out.all.push_back(
       {model::Health::deploying,
-       {.text = paused ? fmt::format("the deployment of version {} is paused", deployment.job_version)
-                       : fmt::format("the canaries of version {} are healthy, and wait for promotion",
+       {.text = paused ? std::format("the deployment of version {} is paused", deployment.job_version)
+                       : std::format("the canaries of version {} are healthy, and wait for promotion",
                                      deployment.job_version),
         .kind = paused ? CauseKind::update_paused : CauseKind::canary_waiting}});
   return out;
@@ -64,7 +63,7 @@ Findings judge_outage(const model::StateView& view, const model::Allocation& all
   if (!out.reached(gone + std::max(kUpdateGap, check_grace(alloc)), now)) return out;
   auto outage = cause;
   outage.kind = CauseKind::update_outage;
-  outage.text = fmt::format("the update to version {} has stopped the last instance that served{}{}",
+  outage.text = std::format("the update to version {} has stopped the last instance that served{}{}",
                             alloc.job_version, cause.text.empty() ? "" : ", and ", cause.text);
   out.all.push_back({model::Health::down, std::move(outage)});
   return out;
@@ -148,7 +147,7 @@ Findings judge_emptiness(const model::StateView& view, const model::Job& job,
   const bool doubtful = !scaled && !stopped && std::ranges::any_of(allocs, stopped_by_it) &&
                         !out.reached(job.submit_time + kEmptinessShown, now);
   out.all.push_back({model::Health::healthy,
-                     {.text = fmt::format("nothing runs: version {} has a count of 0", job.version),
+                     {.text = std::format("nothing runs: version {} has a count of 0", job.version),
                       .kind = doubtful ? CauseKind::scaled_to_zero : CauseKind::none}});
   return out;
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/history/wording.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <algorithm>
+#include <format>
 
 #include "core/base/id.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 #include "core/model/alloc/job_health.h"
 #include "core/model/alloc/task_end.h"
 
@@ -115,8 +115,8 @@ void say_reported(const model::Allocation& was, const model::Allocation& now, co
   for (const auto& [name, task] : now.task_states.unpack()) {
     const auto old = before.find(name);
     if (task.template_change && (old == before.end() || old->second.template_change != task.template_change))
-      say(Turn::detail, fmt::format("a template of task {} changed with {}", name,
-                                    fmt::join(task.template_change->sources, ", ")));
+      say(Turn::detail, std::format("a template of task {} changed with {}", name,
+                                    join(task.template_change->sources, ", ")));
     say_restarts_asked(name, old == before.end() ? nullptr : &old->second, task, say);
     if (task.restarts > (old == before.end() ? 0 : old->second.restarts))
       say(Turn::detail, with_reason("task " + name + " restarted", end_of(task)));

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/logs/kept.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 
@@ -86,7 +85,7 @@ Deletions logs_to_delete(const std::vector<const AllocLogs*>& kept, std::uint64_
 
 std::string missing_logs(const std::vector<const AllocLogs*>& wanted) {
   const auto count = [](std::size_t n) {
-    return n == 1 ? std::string("1 allocation") : fmt::format("{} allocations", n);
+    return n == 1 ? std::string("1 allocation") : std::format("{} allocations", n);
   };
   std::size_t gone = 0, shortened = 0;
   WallTime last;
@@ -97,10 +96,10 @@ std::string missing_logs(const std::vector<const AllocLogs*>& wanted) {
   }
   std::string out;
   if (gone > 0)
-    out = fmt::format("the logs of {} up to {} are gone", count(gone),
+    out = std::format("the logs of {} up to {} are gone", count(gone),
                       format_rfc3339({last.ns - last.ns % 1'000'000'000}));
   if (shortened > 0)
-    out += fmt::format("{}the older logs of {} are gone", gone > 0 ? ", and " : "", count(shortened));
+    out += std::format("{}the older logs of {} are gone", gone > 0 ? ", and " : "", count(shortened));
   return out.empty()
              ? out
              : out + ": they were deleted to stay within the node's task_logs.disk_budget and max_age";

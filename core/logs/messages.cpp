@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/logs/messages.h"
 
-#include <fmt/format.h>
-
 #include <array>
+#include <format>
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/utf8.h"
@@ -75,7 +74,7 @@ std::optional<int> syslog_facility(std::string_view name) {
 std::string syslog_message(const AllocLogs& of, const Line& line, std::string_view host, int facility) {
   const auto at = line.time.at;
   // 32473 is the enterprise number that RFC 5612 sets aside for examples.
-  auto out = fmt::format("<{}>1 {} {} {} {} - [nomad@32473", facility * 8 + severity_of(line),
+  auto out = std::format("<{}>1 {} {} {} {} - [nomad@32473", facility * 8 + severity_of(line),
                          at.set() ? format_rfc3339({at.ns - at.ns % 1000}) : "-", header_word(host, 255),
                          header_word(program_of(of), 48), header_word(of.alloc, 8));
   for (const auto& [name, value] : message_fields(of, line)) {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/oci/manifest.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include <format>
 #include <set>
 
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 
 namespace core::oci {
 namespace {
@@ -25,8 +24,8 @@ struct ConfigFile {
 };
 
 Error other_platform(const std::string& wanted, const std::set<std::string>& found) {
-  return {Errc::unsupported, fmt::format("there is no image for linux/{}, only for {:.200}", wanted,
-                                         fmt::format("{}", fmt::join(found, ", ")))};
+  return {Errc::unsupported,
+          std::format("there is no image for linux/{}, only for {:.200}", wanted, join(found, ", "))};
 }
 
 std::string usual_architecture(const std::string& name) {
@@ -69,7 +68,7 @@ Result<Manifest> parse_manifest(std::string_view text) {
   if (!manifest->config && manifest->manifests.empty())
     return Error{Errc::unsupported, "the image's manifest is neither an index nor a schema 2 manifest"};
   if (manifest->layers.size() > limits::kImageLayersMax)
-    return invalid(fmt::format("the image has more than {} layers", limits::kImageLayersMax));
+    return invalid(std::format("the image has more than {} layers", limits::kImageLayersMax));
   auto all = manifest->config ? manifest->layers : manifest->manifests;
   if (manifest->config) all.push_back(*manifest->config);
   for (const auto& one : all)

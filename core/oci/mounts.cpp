@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/oci/mounts.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/text/ascii.h"
@@ -48,8 +47,8 @@ Status translate_tmpfs_options(Mount& mount) {
     std::erase(mount.options, "no" + option);
     mount.options.push_back(option);
   }
-  if (mount.tmpfs_size > 0) mount.options.push_back(fmt::format("size={}", mount.tmpfs_size));
-  if (mount.tmpfs_mode > 0) mount.options.push_back(fmt::format("mode={:o}", mount.tmpfs_mode));
+  if (mount.tmpfs_size > 0) mount.options.push_back(std::format("size={}", mount.tmpfs_size));
+  if (mount.tmpfs_mode > 0) mount.options.push_back(std::format("mode={:o}", mount.tmpfs_mode));
   mount.source = "tmpfs";
   return ok_status();
 }

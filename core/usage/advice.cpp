@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/usage/advice.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
+#include <format>
 
 namespace core::usage {
 namespace {
@@ -38,12 +37,12 @@ void advise_memory(const Fit& fit, Advice& out) {
   if (const auto kills = fit.use.oom_kills; kills > 0) {
     const auto limit = static_cast<double>(std::max(reserved, fit.reserved.memory_max_mb));
     out.memory_mb = std::max(enough, round_up(limit * kGrowthWhenCapped, kMemoryGrain));
-    out.reasons.push_back(fmt::format("{} OOM kill{}", kills, kills == 1 ? "" : "s"));
+    out.reasons.push_back(std::format("{} OOM kill{}", kills, kills == 1 ? "" : "s"));
   } else if ((is_known_for(fit, kSecondsToGrow) &&
               (may_burst ? fit.use.memory_mb : peak) > kTight * static_cast<double>(reserved)) ||
              (is_known_for(fit, kSecondsToShrink) && is_wasted(reserved, enough, kMemoryGrain))) {
     out.memory_mb = enough;
-    out.reasons.push_back(fmt::format("memory peaks at {:.0f} of {} MiB", peak, reserved));
+    out.reasons.push_back(std::format("memory peaks at {:.0f} of {} MiB", peak, reserved));
   }
 }
 
@@ -53,12 +52,12 @@ void advise_cpu(const Fit& fit, Advice& out) {
   const auto enough = round_up(fit.cpu_busy * kHeadroom, kCpuGrain);
   if (const auto share = fit.use.throttled_share(); share >= kOftenThrottled) {
     out.cpu = std::max(enough, round_up(static_cast<double>(reserved) * kGrowthWhenCapped, kCpuGrain));
-    out.reasons.push_back(fmt::format("throttled {:.0f} % of the time", 100 * share));
+    out.reasons.push_back(std::format("throttled {:.0f} % of the time", 100 * share));
   } else if (fit.use.cpu > static_cast<double>(reserved) ||
              (is_known_for(fit, kSecondsToShrink) && is_wasted(reserved, enough, kCpuGrain))) {
     out.cpu = std::max(enough, round_up(fit.use.cpu * kHeadroom, kCpuGrain));
     out.reasons.push_back(
-        fmt::format("uses {:.0f} of {} MHz when busy", std::max(fit.cpu_busy, fit.use.cpu), reserved));
+        std::format("uses {:.0f} of {} MHz when busy", std::max(fit.cpu_busy, fit.use.cpu), reserved));
   }
 }
 

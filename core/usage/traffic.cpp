@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/usage/traffic.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <numeric>
 
 namespace core::usage {
@@ -43,9 +42,9 @@ std::string Traffic::percentile(double share) const {
   for (std::size_t i = 0; i < kLatencyBounds.size(); ++i) {
     left -= static_cast<double>(latency[i]);
     if (const auto bound = kLatencyBounds[i]; left <= 0)
-      return bound < 1 ? fmt::format("<{:g}ms", bound * 1000) : fmt::format("<{:g}s", bound);
+      return bound < 1 ? std::format("<{:g}ms", bound * 1000) : std::format("<{:g}s", bound);
   }
-  return fmt::format(">{:g}s", kLatencyBounds.back());
+  return std::format(">{:g}s", kLatencyBounds.back());
 }
 
 void merge_route(std::vector<RouteUsage>& routes, const RouteUsage& more) {

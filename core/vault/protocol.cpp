@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/vault/protocol.h"
 
-#include <fmt/format.h>
-
+#include <format>
 #include <vector>
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/base/text/join.h"
 
 namespace core::vault {
 namespace {
@@ -33,8 +33,8 @@ Result<std::string> response_body(int status, std::string body) {
   if (status / 100 == 2) return body.empty() ? std::string("null") : std::move(body);
   const auto parsed = from_json<ErrorBody>(body);
   if (!parsed.ok() || parsed->errors.empty())
-    return Error{code_of(status), fmt::format("Vault: status {}", status)};
-  return Error{code_of(status), fmt::format("Vault: {}", fmt::join(parsed->errors, ", "))};
+    return Error{code_of(status), std::format("Vault: status {}", status)};
+  return Error{code_of(status), std::format("Vault: {}", join(parsed->errors, ", "))};
 }
 
 Result<std::string> redirect_target(std::string_view from, std::string_view location, unsigned redirects) {

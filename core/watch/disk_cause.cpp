@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/watch/disk_cause.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "core/base/text/size.h"
@@ -51,12 +50,12 @@ std::string consumer_clause(const DiskSurvey::Size& size, bool grows) {
   const auto verb = grows ? "has grown to" : "holds";
   switch (size.consumer.kind) {
     case DiskConsumer::Kind::volume:
-      return fmt::format("volume {} {} {}", name, verb, amount);
+      return std::format("volume {} {} {}", name, verb, amount);
     case DiskConsumer::Kind::container:
-      return fmt::format("a container of allocation {} {} {} outside its volumes", name.substr(0, 8), verb,
+      return std::format("a container of allocation {} {} {} outside its volumes", name.substr(0, 8), verb,
                          amount);
     case DiskConsumer::Kind::allocation:
-      return fmt::format("the directory of allocation {} {} {}", name.substr(0, 8), verb, amount);
+      return std::format("the directory of allocation {} {} {}", name.substr(0, 8), verb, amount);
     case DiskConsumer::Kind::finished:
       return "allocations that have ended hold " + amount;
   }
@@ -188,7 +187,7 @@ std::optional<model::Condition> DiskCause::condition() const {
   // The directory only stands for its disk, and may be that of another volume.
   const auto disk = suspect_->named ? "its disk" : "the disk of " + out.subject;
   if (const auto& told = suspect_->announced)
-    out.detail += fmt::format(
+    out.detail += std::format(
         "{} loses {}/s, and will be full at about {}", shortage_ ? "; it" : disk,
         format_size(told->bytes_per_second),
         format_rfc3339(WallTime{} + std::chrono::round<std::chrono::minutes>(told->full_at - WallTime{})));

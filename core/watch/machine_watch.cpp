@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/watch/machine_watch.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
 namespace core::watch {
@@ -85,18 +84,18 @@ bool MachineWatch::on_disks(const std::vector<DiskSpace>& disks, Instant now) {
   if (full != nullptr)
     bytes = {.severe = is_scarce(*full, kBytesMargin, bytes_.severe.faulty()),
              .subject = full->directory,
-             .detail = fmt::format("the disk of {} is nearly full: {} of {} MiB were free", full->directory,
+             .detail = std::format("the disk of {} is nearly full: {} of {} MiB were free", full->directory,
                                    full->free_bytes / kMebibyte, full->bytes / kMebibyte)};
   const auto broken = std::ranges::find(disks, true, &DiskSpace::unwritable);
   if (broken != disks.end())
     bytes = {.severe = true,
              .subject = broken->directory,
-             .detail = fmt::format("the file system of {} is read-only, or has failed", broken->directory)};
+             .detail = std::format("the file system of {} is read-only, or has failed", broken->directory)};
   const auto* crowded = shortest_disk(disks, kInodesMargin, inodes_.present.faulty());
   if (crowded != nullptr)
     inodes = {.severe = is_scarce(*crowded, kInodesMargin, inodes_.severe.faulty()),
               .subject = crowded->directory,
-              .detail = fmt::format("the disk of {} has too many files: {} of {} inodes were free",
+              .detail = std::format("the disk of {} has too many files: {} of {} inodes were free",
                                     crowded->directory, crowded->free_inodes, crowded->inodes)};
   const bool changed = judge(bytes_, full != nullptr || broken != disks.end(), std::move(bytes), now);
   return judge(inodes_, crowded != nullptr, std::move(inodes), now) || changed;
@@ -106,7 +105,7 @@ bool MachineWatch::on_clock(Duration ahead, Instant now) {
   const auto skew = std::chrono::abs(ahead);
   return judge(clock_, skew >= kClockOff / (clock_.present.faulty() ? 2 : 1),
                {.severe = skew >= kClockFarOff / (clock_.severe.faulty() ? 2 : 1),
-                .detail = fmt::format("its clock is {} {} the servers'",
+                .detail = std::format("its clock is {} {} the servers'",
                                       format_duration(std::chrono::round<std::chrono::seconds>(skew)),
                                       ahead == skew ? "ahead of" : "behind")},
                now);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/watch/network_watch.h"
 
-#include <fmt/format.h>
-
+#include <format>
 #include <utility>
 
 namespace core::watch {
@@ -46,7 +45,7 @@ bool NetworkWatch::update(model::Conditions& conditions, FeatureLevel level, Ins
     blocked = {.kind = ConditionKind::ports_blocked,
                .severe = closed_.size() == ports_.size(),
                .subject = ports,
-               .detail = fmt::format("chain {} admits no visitor to TCP port{} {}", closed_.begin()->second,
+               .detail = std::format("chain {} admits no visitor to TCP port{} {}", closed_.begin()->second,
                                      closed_.size() > 1 ? "s" : "", ports)};
   }
   if (level >= kLevel5 && unanswered_ && unanswered_->queries >= kUnansweredQueries &&

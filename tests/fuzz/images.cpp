@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // What a registry sends.
-#include <fmt/format.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#include <format>
 #include <numeric>
 
 #include "agent/client/drivers/oci/images/layer.h"
@@ -61,7 +61,7 @@ void write_layer(core::ByteView in, int file, const std::string& outside) {
     put(100, "755");
     put(148, std::string(8, ' ') + kTypes[static_cast<unsigned char>(in[0]) % kTypes.size()] + name(3));
     put(257, std::string("ustar\00000", 8));
-    put(148, fmt::format("{:06o}", std::accumulate(header.begin(), header.end(), 0)) + '\0');
+    put(148, std::format("{:06o}", std::accumulate(header.begin(), header.end(), 0)) + '\0');
     archive += header;
   }
   ASSERT(posix::write_all(file, archive + std::string(1024, '\0'), "a layer").ok());

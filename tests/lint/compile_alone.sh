@@ -8,6 +8,7 @@ source=$2
 included=$(g++ -xc++ -std=c++23 -w -I. -nostdinc -M -MG "$source" | tr -s ' \\\n' '\n')
 includes() { echo "$included" | grep -qxF "$1"; }
 
+compile="clang++-22 @compile_flags.txt -w --gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")"
 headers=
 for header in agent/http/api.h core/server/commands/command.h core/model/view.h core/model/job/job.h \
   core/base/fields.h core/base/result.h; do
@@ -16,8 +17,8 @@ done
 # Other users of Catch2 configure it with macros first.
 case $source in *_test.cpp) ! includes catch2/catch.hpp || headers="$headers catch2/catch.hpp" ;; esac
 # See WITH_RAPIDJSON in .make/flags.mk.
-! includes rapidjson/document.h || exec clang++-22 @compile_flags.txt -w -fdelayed-template-parsing -fsyntax-only "$source"
-[ -n "$headers" ] || exec clang++-22 @compile_flags.txt -w -fsyntax-only "$source"
+! includes rapidjson/document.h || exec $compile -fdelayed-template-parsing -fsyntax-only "$source"
+[ -n "$headers" ] || exec $compile -fsyntax-only "$source"
 
 common=$folder/$(echo "$headers" | tr '/ ' '-')
 (
@@ -25,6 +26,6 @@ common=$folder/$(echo "$headers" | tr '/ ' '-')
   [ ! -e "$common.pch" ] || exit 0
   # shellcheck disable=SC2086  # a list
   printf '#include "%s"\n' $headers >"$common"
-  clang++-22 @compile_flags.txt -w -fpch-instantiate-templates -x c++-header "$common" -o "$common.pch"
+  $compile -fpch-instantiate-templates -x c++-header "$common" -o "$common.pch"
 ) 9>"$common.lock"
-exec clang++-22 @compile_flags.txt -w -include-pch "$common.pch" -fsyntax-only "$source"
+exec $compile -include-pch "$common.pch" -fsyntax-only "$source"

@@ -102,7 +102,6 @@ only 'net/tls/|core/base/digests/old_digests|agent/client/(artifacts/checksum|co
 only 'net/uv/(worker|addresses/lookups)|net/rpc/watchdog|net/tls/(native|tickets)|store/by_two|store/state/read/(load_allocs|alloc_file)|core/model/cluster/alloc_disk' 'thread>|mutex>|condition_variable>|atomic>|future>'
 only 'core/sched/rules/regex|core/hcl/functions/regex|core/template/regex|core/template/functions/sprig_text' 're2/'
 only 'core/hcl/functions/yaml_tree|core/template/yaml|core/features/compose/read/yaml' 'yaml\.h'
-only 'core/cron/zone|agent/package/dist/' 'absl/'
 only core/hcl/functions/hash 'crypt\.h'
 only core/dns/message 'resolv'
 only core/base/json 'rapidjson'

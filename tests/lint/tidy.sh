@@ -16,12 +16,13 @@ find ${FILES:-core store net agent cli tests} -name '*.cpp' | LC_ALL=C sort |
 # Huge pages, as for the compilers (.make/flags.mk).
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
 key=$({ clang-tidy-22 --version; cat .clang-tidy; } | grep -v 'Host CPU' | sha256sum)
+library=--gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")
 code=0
 # tidy PATTERN FLAG: reads the units whose names match.
 tidy() {
   # shellcheck disable=SC2046  # one flag a line
   find "$units" -name "$1" -print0 | xargs -0 -P "$(nproc)" -I FILE tests/lint/cached.sh "$key" FILE \
-    clang-tidy-22 --quiet --config-file=.clang-tidy FILE -- $(cat compile_flags.txt) -w "$2" 2>>"$units/errors" || code=1
+    clang-tidy-22 --quiet --config-file=.clang-tidy FILE -- $(cat compile_flags.txt) "$library" -w "$2" 2>>"$units/errors" || code=1
 }
 # See WITH_RAPIDJSON in .make/flags.mk.
 tidy core_base_json.o.cpp -fdelayed-template-parsing

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/attachments/seeds.h"
 
-#include <fmt/format.h>
-
 #include <cstdio>
+#include <format>
 
 #include "agent/client/attachments/attached.h"
 #include "agent/client/attachments/mounted.h"
@@ -136,7 +135,7 @@ core::Result<std::vector<std::string>> seed_one_volume(const SeedingJob& job, st
     if (!entry.ok()) return core::within("cannot keep the old files in the trash", entry.error());
     remarks.used_trash = true;
     remarks.events.push_back(
-        fmt::format("The files that were removed or replaced at {} are in the trash as {}, entry {}",
+        std::format("The files that were removed or replaced at {} are in the trash as {}, entry {}",
                     use.destination, entry->name, entry->id.substr(0, 8)));
     return core::ok_status();
   };
@@ -162,7 +161,7 @@ core::Result<SeedRemarks> seed_all_volumes(const SeedingJob& job) {
     if (!conflicts.ok()) return core::within("attachment " + core::quoted(uses[i].name), conflicts.error());
     if (!conflicts->empty())
       remarks.events.push_back(
-          fmt::format("The volume at {} keeps its own version of {} changed file(s), such as {}",
+          std::format("The volume at {} keeps its own version of {} changed file(s), such as {}",
                       uses[i].destination, conflicts->size(), conflicts->front()));
   }
   // An empty mark says that the base revisions are seeded, so no other may lose its text in a power failure.

@@ -2,7 +2,6 @@
 #include "agent/client/networks/bridge.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <linux/if_ether.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
@@ -14,6 +13,7 @@
 #include <cctype>
 #include <cerrno>
 #include <cstring>
+#include <format>
 
 #include "agent/addresses/network.h"
 #include "agent/client/networks/name_space.h"
@@ -38,7 +38,7 @@ Result<std::vector<Network>> bridge_subnets(const BridgeOptions& bridge) {
     auto subnet = addresses::parse_network(text);
     if (!subnet || subnet->ipv4() != v4 || subnet->prefix > subnet->width - 2)
       return core::invalid(
-          fmt::format("client.bridge_network_subnet{} {} is not an IPv{} subnet with room for tasks",
+          std::format("client.bridge_network_subnet{} {} is not an IPv{} subnet with room for tasks",
                       v4 ? "" : "_ipv6", core::quoted(text), v4 ? 4 : 6));
     subnet->address = subnet->first();
     out.push_back(*subnet);
@@ -177,7 +177,7 @@ Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::stri
   for (const auto& subnet : subnets) {
     TRY(ips.emplace_back(), wiring::lease_address(bridge.addresses, subnet, id));
   }
-  const auto outside = fmt::format("veth{:011x}", core::checksum(core::ByteView(id)) >> 20);
+  const auto outside = std::format("veth{:011x}", core::checksum(core::ByteView(id)) >> 20);
   TRY(make_pair(host, outside, master, bridge.hairpin, name_space, wiring::mac_for(ips.front())));
   auto raise = wiring::link_request(RTM_NEWLINK, 0, wiring::kInsideLink, true);
   TRY(inside.ask(raise, "bring up eth0"));
@@ -188,12 +188,12 @@ Result<core::json::Raw> join_bridge(const BridgeOptions& bridge, const std::stri
     TRY(wiring::change_address(inside, RTM_NEWADDR, link.index, ips[i], subnet.prefix));
     TRY(add_default_route(inside, link.index, subnet, uplink_mtu(host, subnet)));
     listed +=
-        fmt::format(R"({}{{"version":"{}","interface":2,"address":"{}/{}","gateway":"{}"}})",
+        std::format(R"({}{{"version":"{}","interface":2,"address":"{}/{}","gateway":"{}"}})",
                     i == 0 ? "" : ",", subnet.ipv4() ? 4 : 6, ips[i], subnet.prefix, gateway_in(subnet));
   }
   for (const auto& name : {outside, bridge.name}) TRY(wiring::find_link(host, name));
   return core::json::Raw{
-      fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}"}},)"
+      std::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}"}},)"
                   R"({{"name":"{}","sandbox":{}}}],"ips":[{}]}})",
                   bridge.name, outside, wiring::kInsideLink, core::to_json(name_space), listed)};
 }

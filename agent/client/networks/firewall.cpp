@@ -2,7 +2,6 @@
 #include "agent/client/networks/firewall.h"
 
 #include <arpa/inet.h>
-#include <fmt/format.h>
 #include <netdb.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -12,6 +11,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -46,7 +46,7 @@ core::Result<std::string> run_tool(std::vector<std::string> command, const char*
   const auto& said = end.err.empty() ? end.out : end.err;
   return core::Error{
       core::Errc::io,
-      name + ": " + (said.empty() ? fmt::format("exit code {}", end.code) : said.substr(0, said.find('\n')))};
+      name + ": " + (said.empty() ? std::format("exit code {}", end.code) : said.substr(0, said.find('\n')))};
 }
 
 core::Status run_nft(const std::string& script) {
@@ -62,7 +62,7 @@ core::Status trust_bridge(const std::string& bridge) {
 core::Status trust_cluster(const fw::ClusterSite& site) {
   TRY(run_tool({"firewall-cmd", "--zone=trusted", "--add-source=" + site.range.text()}, "firewalld"));
   if (site.port != 0)
-    TRY(run_tool({"firewall-cmd", fmt::format("--add-port={}/udp", site.port)}, "firewalld"));
+    TRY(run_tool({"firewall-cmd", std::format("--add-port={}/udp", site.port)}, "firewalld"));
   return core::ok_status();
 }
 
@@ -97,7 +97,7 @@ bool is_local_resolver(std::string_view place) {
   return std::ranges::any_of(fw::kLocalResolvers, [&](const char* ip) {
     in_addr address{};
     ::inet_pton(AF_INET, ip, &address);
-    return place == fmt::format("{:08X}:{:04X}", address.s_addr, fw::kDnsPort);
+    return place == std::format("{:08X}:{:04X}", address.s_addr, fw::kDnsPort);
   });
 }
 
@@ -158,7 +158,7 @@ core::Status check_port_free(const fw::PortMapping& port, const std::vector<fw::
   // An outgoing connection that happens to have the number loses nothing.
   const auto listening = listening_ports(port);
   for (const auto number : bound)
-    if (!listening || listening->contains(fmt::format("{:04X}", number)))
+    if (!listening || listening->contains(std::format("{:04X}", number)))
       return taken(number, port.protocol == "udp" ? " for UDP" : "");
   return core::ok_status();
 }
@@ -260,7 +260,7 @@ fw::Settings Firewall::claim_table() {
   auto settings = checked.ok() ? *checked : fw::Settings{};
   settings.own_ports = options_.own_ports;
   settings.former_table =
-      fmt::format("nomad-{:08x}", core::checksum(core::ByteView(options_.state_dir)) >> 32);
+      std::format("nomad-{:08x}", core::checksum(core::ByteView(options_.state_dir)) >> 32);
   constexpr std::string_view kName = "nomad-firewall";
   sockaddr_un address{};
   address.sun_family = AF_UNIX;

@@ -2,13 +2,13 @@
 #include "agent/client/networks/remapped_users.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sched.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
+#include <format>
 #include <sstream>
 #include <vector>
 
@@ -54,7 +54,7 @@ std::string id_map(std::string_view subordinate_ids, std::string_view root) {
   for (const auto& range : ranges) {
     const auto count = core::parse_integer<std::uint32_t>(range.count);
     if (range.owner != owner || !count) continue;
-    out += fmt::format("{} {} {}\n", inside, range.first, *count);
+    out += std::format("{} {} {}\n", inside, range.first, *count);
     inside += *count;
   }
   return out;
@@ -66,7 +66,7 @@ core::Result<IdMaps> engine_id_maps(std::string_view root) {
   TRY(const auto groups, posix::read_file("/etc/subgid"));
   IdMaps maps{id_map(users, root.substr(0, dot)), id_map(groups, root.substr(dot + 1))};
   if (maps.users.empty() || maps.groups.empty())
-    return core::invalid(fmt::format(
+    return core::invalid(std::format(
         "the container engine maps root to {}, which is in no range of /etc/subuid and /etc/subgid", root));
   return maps;
 }

@@ -2,13 +2,13 @@
 #include "agent/client/networks/wiring.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <linux/if_link.h>
 #include <net/if.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
+#include <format>
 
 #include "agent/client/posix.h"
 
@@ -25,7 +25,7 @@ std::string ip_in(const Network& subnet, addresses::Bits offset) {
 
 Result<std::string> lease_address(const std::string& directory, const Network& subnet,
                                   const std::string& id) {
-  const auto cursor = fmt::format("last_reserved_ip.{}", subnet.ipv4() ? 0 : 1);
+  const auto cursor = std::format("last_reserved_ip.{}", subnet.ipv4() ? 0 : 1);
   const auto text = posix::read_file(directory + "/" + cursor);
   const auto last = text.ok() ? addresses::parse_network(*text) : std::nullopt;
   const auto usable = subnet.last() - subnet.first() - 2;  // without the network, the gateway and broadcast
@@ -104,7 +104,7 @@ Status change_address(netlink::Socket& socket, int type, std::uint32_t link, con
   header.ifa_index = link;
   netlink::Request request(type, adds ? kCreate : 0, bytes_of(header));
   request.put(IFA_LOCAL, bytes).put(IFA_ADDRESS, bytes);
-  if (const auto own = addresses::parse_network(fmt::format("{}/{}", ip, prefix));
+  if (const auto own = addresses::parse_network(std::format("{}/{}", ip, prefix));
       v4 && adds && own && prefix < own->width)
     request.put(IFA_BROADCAST, netlink::address_bytes(addresses::format_address(own->last(), own->width)));
   return socket.ask(request, (adds ? "add the address " : "remove the address ") + ip,

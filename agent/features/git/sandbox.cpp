@@ -2,7 +2,6 @@
 #include "agent/features/git/sandbox.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <grp.h>
 #include <poll.h>
 #include <sched.h>
@@ -17,6 +16,7 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
+#include <format>
 
 #include "agent/client/executor/isolation.h"
 #include "agent/client/paths/mounts.h"
@@ -93,7 +93,7 @@ class RootBuilder {
     }
     TRY(mount("tmpfs", "/dev", MS_NOSUID, "mode=755"));
     for (const auto* device : kSandboxDevices) TRY(bind(device, device, {.devices = true}));
-    const auto own = fmt::format("mode=755,uid={0},gid={0}", kSandboxFirstId);
+    const auto own = std::format("mode=755,uid={0},gid={0}", kSandboxFirstId);
     for (const auto* folder : {"/tmp", "/run", "/var"}) TRY(mount("tmpfs", folder, 0, own.c_str()));
     return core::ok_status();
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/access/token_secrets.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/model/access/auth_method.h"
 #include "core/model/access/variable.h"
@@ -14,7 +14,7 @@ constexpr std::size_t kExpiredRemovedAtOnce = 4;
 
 // Paths sort by the time at which their tokens expire.
 std::string path_prefix(core::WallTime expires) {
-  return fmt::format("{}{:019}", core::model::kTokenSecrets, expires.set() ? expires.ns : INT64_MAX);
+  return std::format("{}{:019}", core::model::kTokenSecrets, expires.set() ? expires.ns : INT64_MAX);
 }
 
 std::string secret_variable(const core::model::AclToken& token) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // Volumes of storage plugins (CSI), and the plugins. A request that needs the controller is answered once the
 // controller has finished or failed.
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <utility>
 
@@ -12,6 +12,7 @@
 #include "agent/http/volumes/controller_requests.h"
 #include "core/base/calls.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/join.h"
 #include "core/model/access/variable.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/server/commands/csi_registration.h"
@@ -149,8 +150,8 @@ void carry_out(const Call& call, const std::shared_ptr<CsiRegistration>& registr
           },
           [&](CsiRegistration::Finished& end) {
             if (!end.volumes.ok()) return call.fail(end.volumes.error());
-            call.ok(fmt::format(R"({{"Volumes":[{}],"Warnings":"","Index":{}}})",
-                                fmt::join(*end.volumes, ","), end.index.value),
+            call.ok(std::format(R"({{"Volumes":[{}],"Warnings":"","Index":{}}})",
+                                core::join(*end.volumes, ","), end.index.value),
                     end.index);
           },
       },

@@ -18,14 +18,13 @@ licenses() {
   echo "nomad is under the Mozilla Public License 2.0. These are the terms of the libraries and data in it, as Debian"
   echo "states them. Its source and \`make dist\` let you link it with other versions of the libraries."
   for package in libuv1-dev libssl-dev libnghttp2-dev zlib1g-dev libsqlitecpp-dev libsqlite3-dev libsodium-dev libre2-dev \
-    libyaml-dev libcrypt-dev libabsl-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev \
-    libwslay-dev libfmt-dev libspdlog-dev rapidjson-dev node-llhttp node-mithril node-xterm \
+    libyaml-dev libcrypt-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev \
+    libwslay-dev rapidjson-dev node-llhttp node-mithril node-xterm \
     libjs-codemirror libstdc++6; do
     printf '\n======== %s\n\n' "$package"
     cat "/usr/share/doc/$package/copyright"
   done
-  printf '\n======== tzdata\n\n'
-  cat "$sysroot/usr/share/doc/tzdata/copyright"
+  printf '\n======== tzdata\n\nThe time zones in libstdc++ are in the public domain.\n'
   for name in MPL-2.0 Apache-2.0 LGPL-2.1 LGPL-3 GPL-2 GPL-3; do
     printf '\n======== %s\n\n' "$name"
     cat "/usr/share/common-licenses/$name"

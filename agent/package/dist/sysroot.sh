@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# sysroot.sh ARCH FOLDER [PACKAGE...]: unpacks into FOLDER what `make dist` needs of Debian: tzdata, wslay's source in
+# sysroot.sh ARCH FOLDER [PACKAGE...]: unpacks into FOLDER what `make dist` needs of Debian: wslay's source in
 # wslay/, glibc and the authorities for the image in image/, and these packages ("libraries": the headers and archives
 # for cross-compiling; "kernel": the current one). It uses this machine's Debian mirrors with lists of its own, and installs nothing.
 set -eu
@@ -10,7 +10,7 @@ mkdir -p "$2/apt/lists/partial" "$2/apt/cache/archives/partial" "$2/wslay" "$2/i
 folder=$(realpath "$2")
 shift 2
 libraries="libuv1-dev libssl-dev libnghttp2-dev zlib1g-dev libsqlitecpp-dev libsqlite3-dev libsodium-dev libre2-dev
-  libyaml-dev libcrypt-dev libabsl-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev libmnl-dev"
+  libyaml-dev libcrypt-dev libarchive-dev liblzma-dev libzstd-dev liblz4-dev libbz2-dev nettle-dev libacl1-dev libmnl-dev"
 
 cd "$folder/apt"
 # shellcheck disable=SC2016 # apt's own variables
@@ -30,7 +30,7 @@ unpack() {
 }
 own apt-get update
 unpack "$folder/image" libc6 ca-certificates
-for package in tzdata "$@"; do
+for package; do
   # shellcheck disable=SC2086 # a list
   case $package in
     libraries) unpack "$folder" $libraries ;;

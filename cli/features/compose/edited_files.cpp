@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/edited_files.h"
 
-#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <deque>
 #include <filesystem>
+#include <format>
 
 #include "cli/contexts.h"
 #include "cli/features/compose/commands.h"
@@ -47,7 +47,7 @@ core::Digest stamp_path(core::Digest stamp, const std::string& root) {
     const auto& path = open.front();
     struct stat info {};
     if (::stat(path.c_str(), &info) != 0) continue;
-    stamp = core::chain(stamp, {fmt::format("{} {} {}.{} {}", info.st_ino, info.st_size, info.st_ctim.tv_sec,
+    stamp = core::chain(stamp, {std::format("{} {} {}.{} {}", info.st_ino, info.st_size, info.st_ctim.tv_sec,
                                             info.st_ctim.tv_nsec, path)});
     if (!S_ISDIR(info.st_mode)) continue;
     std::error_code problem;
@@ -109,7 +109,7 @@ std::string edited_warning(const Call& call, const Stack& stack, const std::stri
                      core::compose::replaced_for(*stack.job, use.name).empty();
   const bool flags =
       call.has("file") || call.has("project-name") || call.has("project-directory") || call.has("env-file");
-  return fmt::format("{} differs from what {} has at {}. {}'nomad compose up {}' {}{}", use.name, service,
+  return std::format("{} differs from what {} has at {}. {}'nomad compose up {}' {}{}", use.name, service,
                      use.destination,
                      syncs ? "'nomad compose sync " + service + "' delivers it to the same container; " : "",
                      service, syncs ? "replaces the container" : "delivers it in a new container",

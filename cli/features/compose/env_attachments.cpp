@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/env_attachments.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <filesystem>
+#include <format>
 
 #include "cli/common/job_file.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/read/env_file.h"
 
 namespace cli::compose {
@@ -39,9 +39,8 @@ core::Result<std::string> expand_attachment(const core::jobspec::AttachmentSourc
     if (const auto variable = all.find(source.text); variable != all.end()) return variable->second.value;
     return core::Error{
         core::Errc::not_found,
-        fmt::format("the variable {} is not set in {}", source.text,
-                    source.env_files.empty() ? "the environment"
-                                             : fmt::format("{}", fmt::join(source.env_files, ", ")))};
+        std::format("the variable {} is not set in {}", source.text,
+                    source.env_files.empty() ? "the environment" : core::join(source.env_files, ", "))};
   }
   for (const auto& [name, variable] : shell) found[name] = variable;
   core::compose::Reading expanding;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/follower.h"
 
-#include <fmt/format.h>
 #include <algorithm>
+#include <format>
 
 #include "cli/common/deployment_text.h"
 #include "cli/common/job_health.h"
@@ -152,7 +152,7 @@ class Follower {
   void show(const core::model::TaskGroup& group, Stage stage) {
     if (monitored_ || std::exchange(shown_[group.name], stage) == stage) return;
     for (const auto& task : group.tasks)
-      call_.out(fmt::format(" Service {}  {}", task.name, stage_word(stage)));
+      call_.out(std::format(" Service {}  {}", task.name, stage_word(stage)));
   }
 
   // Polls until there is a verdict. If the command only waits for the start, it checks once more after a

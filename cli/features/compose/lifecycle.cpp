@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose stop`, `start`, `restart`, `scale`, `kill` and `rm`. They act on the registered job, and apply no
 // change of the files.
-#include <fmt/format.h>
 #include <unistd.h>
 #include <algorithm>
+#include <format>
 
 #include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/follower.h"
@@ -12,6 +12,7 @@
 #include "cli/features/compose/waiting.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/decisions/scaling.h"
 
 namespace cli::compose {
@@ -43,9 +44,9 @@ core::Status confirm_unsaved(const Call& call, const Stack& stack, const Names& 
   if (legacy.empty()) return core::ok_status();
   print_warnings(
       call,
-      {fmt::format("these services are as release 0.4 made them, and lose what they have written to the "
+      {std::format("these services are as release 0.4 made them, and lose what they have written to the "
                    "VOLUMEs of their images and to uploaded files: {}. 'nomad compose cp' saves such files",
-                   fmt::join(legacy, ", "))});
+                   core::join(legacy, ", "))});
   if (call.context.columns > 0 && ::isatty(STDIN_FILENO) != 0 &&
       unless_confirmed(call.context, "Go on?", "Cancelled"))
     return core::Error{core::Errc::rejected, "Nothing was changed."};
@@ -59,7 +60,7 @@ core::Status warn_of_failed_update(const Call& call, const Stack& stack, const N
     if (const auto version = now.surviving_version(group);
         version && core::compose::has_service(group, services))
       print_warnings(call,
-                     {fmt::format("the last update has failed, and {} still runs version {}. 'start' will "
+                     {std::format("the last update has failed, and {} still runs version {}. 'start' will "
                                   "give it the failed one; 'nomad job revert {} {}' starts the old one",
                                   group.name, *version, stack.name, *version)});
   return core::ok_status();
@@ -207,7 +208,7 @@ core::Result<int> remove_named(const Call& call, const Stack& stack, const Names
   const auto removed = remove_stopped(now, services, next);
   if (removed.empty()) return call.say("No stopped containers"), 0;
   if (!call.has("force"))
-    if (const auto code = unless_confirmed(call.context, fmt::format("Remove {}?", fmt::join(removed, ", ")),
+    if (const auto code = unless_confirmed(call.context, std::format("Remove {}?", core::join(removed, ", ")),
                                            "Nothing was removed"))
       return *code;
   if (!stack.checkout.doubtful_orphans.empty())

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/ps.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "cli/features/compose/commands.h"
 #include "cli/features/compose/schedules.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/job/images.h"
 #include "core/model/job/derived/children.h"
 #include "core/template/template.h"
@@ -216,10 +216,9 @@ bool explain_no_containers(const Call& call, const Stack& stack) {
     call.say(not_running_text(stack.name));
   else
     call.say(
-        fmt::format("No container of {} is running; 'nomad compose ps -a' lists those that have ended, "
+        std::format("No container of {} is running; 'nomad compose ps -a' lists those that have ended, "
                     "and 'nomad why {}' says why",
-                    call.words.empty() ? "project " + core::quoted(stack.name)
-                                       : fmt::to_string(fmt::join(call.words, ", ")),
+                    call.words.empty() ? "project " + core::quoted(stack.name) : core::join(call.words, ", "),
                     stack.name));
   return true;
 }
@@ -354,7 +353,7 @@ core::Result<int> list_projects(Call& call) {
       if (call.has("all") || one.state != "exited") ++counts[one.state];
     std::string status;
     for (const auto& [state, count] : counts)
-      status += fmt::format("{}{}({})", status.empty() ? "" : ", ", state, count);
+      status += std::format("{}{}({})", status.empty() ? "" : ", ", state, count);
     if (!status.empty() || call.has("all")) all.push_back({id, status});
   }
   std::vector<Row> rows{{"NAME", "STATUS"}};

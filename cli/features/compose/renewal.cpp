@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 // Renews anonymous volumes for `up -V`.
+#include <format>
+
 #include "cli/features/compose/change.h"
 
-#include <fmt/format.h>
-
 #include "cli/features/compose/schedules.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/job/renewal.h"
 
 namespace cli::compose {
@@ -56,11 +57,11 @@ core::Result<Names> settle_renewal(const Call& call, const core::model::Job& reg
   std::erase_if(renewal.others, [&](const std::string& name) { return selected.contains(name); });
   if (!renewal.others.empty())
     call.err(
-        fmt::format("Warning: an interrupted 'up -V' has left these services stopped; name them, or none, to "
+        std::format("Warning: an interrupted 'up -V' has left these services stopped; name them, or none, to "
                     "start them: {}",
-                    fmt::join(renewal.others, ", ")));
+                    core::join(renewal.others, ", ")));
   if (renewal.services.empty()) return Names();
-  call.say(fmt::format("==> 'up -V' of {} was interrupted {}", fmt::join(renewal.services, ", "),
+  call.say(std::format("==> 'up -V' of {} was interrupted {}", core::join(renewal.services, ", "),
                        renewal.begun ? "while it renewed the volumes, so that is finished now"
                                      : "before it renewed a volume, so the data stays"));
   std::erase_if(volumes, [&](const auto& volume) { return !renewal.to_delete.contains(volume.id); });

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose sync`. It registers a version of the job that differs only in the revisions of edited files. The
 // servers update the allocations in place, and their nodes change the mounts. The command only follows that.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/features/compose/commands.h"
 #include "cli/features/compose/edited_files.h"
 #include "cli/features/compose/project/lock.h"
 #include "cli/features/compose/schedules.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/job/update.h"
 
 namespace cli::compose {
@@ -33,7 +34,7 @@ core::WallTime deadline_of(const Call& call) {
 }
 
 std::string container_on_node(const Container& one) {
-  return fmt::format("{}-{} on {}", one.service, one.number, one.alloc.node_name);
+  return std::format("{}-{} on {}", one.service, one.number, one.alloc.node_name);
 }
 
 core::Result<Delivery> delivery_of(const Call& call, const Container& one) {
@@ -181,7 +182,7 @@ class FileSync {
     for (const auto& [name, content] : file_.attached)
       if (const auto fixed = core::compose::replaced_for(job_, name); !fixed.empty())
         return refused_sync(
-            fmt::format("{} cannot change in the running containers of {}.", name, fmt::join(fixed, ", ")));
+            std::format("{} cannot change in the running containers of {}.", name, core::join(fixed, ", ")));
     return core::ok_status();
   }
 
@@ -191,7 +192,7 @@ class FileSync {
       for (const auto& task : group.tasks)
         for (const auto& use : task.attachments)
           if (file_.attached.contains(use.name))
-            call_.say(fmt::format("==> {} {} to {}:{}", call_.has("dry-run") ? "Would deliver" : "Delivering",
+            call_.say(std::format("==> {} {} to {}:{}", call_.has("dry-run") ? "Would deliver" : "Delivering",
                                   use.name, task.name, use.destination));
   }
 
@@ -308,9 +309,9 @@ class FileSync {
     if (!changed.ok())
       print_warnings(call_, {"cannot check the project for other changes: " + changed.error().detail});
     else if (!changed->empty())
-      print_warnings(call_, {fmt::format("other changes of {} are left for 'nomad compose up'; its -dry-run "
+      print_warnings(call_, {std::format("other changes of {} are left for 'nomad compose up'; its -dry-run "
                                          "shows them",
-                                         fmt::join(*changed, ", "))});
+                                         core::join(*changed, ", "))});
   }
 
   const Call& call_;

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
 // The images that users push to the cluster, and those that it keeps from registries.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <set>
@@ -9,6 +7,7 @@
 #include "cli/commands.h"
 #include "cli/features/images/push.h"
 #include "cli/volume/volume_file.h"
+#include "core/base/text/join.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/user_api.h"
 
@@ -79,7 +78,7 @@ std::string image_copies_text(const std::vector<core::model::ShownImageCopy>& co
     out.push_back(copy.node_name + (copy.state == core::to_word(core::model::CopyState::complete)
                                         ? ""
                                         : " (" + copy.state + ")"));
-  return fmt::format("{}", fmt::join(out, ", "));
+  return core::join(out, ", ");
 }
 
 using KeptImages = std::vector<core::model::ShownKeptImage>;

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/images/push.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/utsname.h>
+
+#include <format>
 
 #include "cli/common/progress.h"
 #include "core/base/limits/images.h"
+#include "core/base/text/join.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/user_api.h"
 #include "net/http/zip.h"
@@ -31,7 +32,7 @@ core::Result<std::uint64_t> send_blob(const Call& call, const core::NodeId& node
   do {
     if (at.offset > bytes.size() || setbacks > kPushSetbacks)
       return core::Error{core::Errc::conflict,
-                         fmt::format("{}: the node does not keep layer {:.19}", kPushFails, digest)};
+                         std::format("{}: the node does not keep layer {:.19}", kPushFails, digest)};
     const auto part = bytes.substr(at.offset, core::limits::kImagePieceBytesMax);
     const auto began = call.context.now();
     auto packed = worth_it ? net::http::gzip(part) : core::Bytes();
@@ -69,12 +70,12 @@ core::Result<std::string> send_missing(const Call& call, const ArchivedImage& im
     if (found == image.blobs.end()) continue;
     if (found->second.size() >= kAnnouncedLayerBytes)
       call.err(
-          fmt::format("Sending layer {:.12} ({})", blob.digest.substr(7), size_text(found->second.size())));
+          std::format("Sending layer {:.12} ({})", blob.digest.substr(7), size_text(found->second.size())));
     TRY(const auto sent, send_blob(call, node, found->second, blob));
     bytes += sent;
     if (blob.digest != image.content.config.digest) ++layers;
   }
-  return fmt::format("sent {} of {} layers ({})", layers, image.blobs.size() - 1, size_text(bytes));
+  return std::format("sent {} of {} layers ({})", layers, image.blobs.size() - 1, size_text(bytes));
 }
 
 }  // namespace
@@ -97,7 +98,7 @@ core::Result<Pushed> push(const Call& call, const ArchivedImage& image, const st
   TRY(const auto sent, send_missing(call, image, plan.node));
   TRY(const auto stored, call.put(kPushFails, "/v1/images", core::to_json(request)));
   TRY(auto shown, call.shown<core::model::ShownImage>(kPushFails, stored.body.root()));
-  const auto summary = fmt::format("Pushed {} ({:.19}): {}", stored_name, image.content.digest(), sent);
+  const auto summary = std::format("Pushed {} ({:.19}): {}", stored_name, image.content.digest(), sent);
   if (detach) return Pushed{stored_name, summary};
   TRY(poll_progress(std::chrono::milliseconds(100), [&]() -> core::Result<bool> {
     if (shown.settled) return true;
@@ -112,7 +113,7 @@ core::Result<Pushed> push(const Call& call, const ArchivedImage& image, const st
   if (holders.empty())
     return core::Error{core::Errc::unavailable,
                        std::string(kPushFails) + ": no node has a complete copy; push it again"};
-  return Pushed{stored_name, fmt::format("{}; kept on {}", summary, fmt::join(holders, ", "))};
+  return Pushed{stored_name, std::format("{}; kept on {}", summary, core::join(holders, ", "))};
 }
 
 core::Result<OpenArchive> open_archive(const Call& call, const std::string& path, std::string architecture) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `ingress logs`.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "cli/call.h"
 #include "cli/common/log_stream.h"
@@ -20,7 +21,7 @@ std::string request_line(const Call& call, const core::logs::Line& line,
   // Take the last address, which a trusted proxy has added. Visitors can forge the others.
   const auto visitor = request.visitor.substr(request.visitor.find_last_of(", ") + 1);
   if (!call.has("json"))
-    return plain_word(fmt::format("{} {} {} {} {}{} {} {}B {}ms {}", local_time(line.time.at), line.node,
+    return plain_word(std::format("{} {} {} {} {}{} {} {}B {}ms {}", local_time(line.time.at), line.node,
                                   visitor, request.method, request.host, path, request.status, request.bytes,
                                   request.duration / std::chrono::milliseconds(1),
                                   request.instance.empty() ? "-" : request.instance));

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/ingress/release_outcome.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "cli/common/log_stream.h"
 #include "cli/common/progress.h"
@@ -56,7 +55,7 @@ void print_visitors_request(const Call& call, const Release& release, const Rele
   const auto outcome = last->broke_off()                             ? "broke off"
                        : last->status == core::ingress::kVisitorLeft ? "was given up by the visitor"
                                                                      : "got " + std::to_string(last->status);
-  call.err(plain_word(fmt::format("    For example, {} {}{} {} after {} ms", last->method, last->host,
+  call.err(plain_word(std::format("    For example, {} {}{} {} after {} ms", last->method, last->host,
                                   path.substr(0, path.find('?')), outcome,
                                   last->duration / std::chrono::milliseconds(1))));
 }

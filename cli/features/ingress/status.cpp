@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 // `ingress status`.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <format>
+
 #include "cli/call.h"
 #include "cli/common/traffic.h"
 #include "cli/features/ingress/requests.h"
+#include "core/base/text/join.h"
 #include "core/features/ingress/jobs.h"
 #include "core/usage/report.h"
 
@@ -32,12 +33,12 @@ void show_ingress_settings(const Call& call, const Report& report) {
                   {"Traefik", program_text(set->traefik, core::ingress::kTraefikImage)},
                   {"CA", set->email.empty() ? "none" : set->directory}});
     if (const auto& proxy = set->proxy; proxy && report.measured) {
-      lines.emplace_back("Memory", fmt::format("{} MB, at most {}", proxy->memory_mb, proxy->memory_max_mb));
+      lines.emplace_back("Memory", std::format("{} MB, at most {}", proxy->memory_mb, proxy->memory_max_mb));
       lines.emplace_back("On Drain", proxy->outlasts_drain ? "the proxy stays" : "the proxy stops");
       lines.emplace_back("Access Log", core::to_word(proxy->access_log));
       for (const auto& [name, ranges] :
            {std::pair{"Trusted Proxies", proxy->trusted}, {"PROXY Protocol", proxy->proxy_protocol}})
-        if (!ranges.empty()) lines.emplace_back(name, fmt::format("{}", fmt::join(ranges, ", ")));
+        if (!ranges.empty()) lines.emplace_back(name, core::join(ranges, ", "));
     }
     if (!set->email.empty())
       lines.insert(lines.end(),
@@ -81,7 +82,7 @@ void show_ingress_traffic(const Call& call, const Report& report) {
     for (const auto& [count, what] : {std::pair{one.traffic.looped, "were redirected in a loop"},
                                       {one.traffic.broken, "got an answer that broke off"},
                                       {one.traffic.unrouted, "got 404, since the URL had no route"}})
-      if (count > 0) call.err(fmt::format("{}: {} of the requests {}.", one.route.url, count, what));
+      if (count > 0) call.err(std::format("{}: {} of the requests {}.", one.route.url, count, what));
   for (const auto& node : usage->silent)
     call.err("No requests of node " + node.name + ": " +
              (node.reason.find("only_routes") == std::string::npos ? node.reason : "it needs release 0.5"));

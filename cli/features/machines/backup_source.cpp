@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/machines/backup_source.h"
 
-#include <fmt/format.h>
-
 #include <filesystem>
+#include <format>
 #include <fstream>
 
 #include "core/base/text/ascii.h"
@@ -80,7 +79,7 @@ core::Status load_newest(const Call& call, const std::vector<std::string>& names
       if (of_cluster > 0)
         call.err("Warning: the same cluster has newer backups, which need a later recovery key.");
       else if (skipped > 0)
-        call.say(fmt::format("Newer backups of other clusters, which the recovery key does not open: {}",
+        call.say(std::format("Newer backups of other clusters, which the recovery key does not open: {}",
                              skipped));
       return core::ok_status();
     }

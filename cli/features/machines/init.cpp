@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // `cluster init`: the first machine of a cluster, new or from a backup.
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <filesystem>
+#include <format>
 
 #include "agent/run.h"
 #include "cli/contexts.h"
@@ -66,7 +66,7 @@ core::Status make_first_token(const Machine& machine, const Installation& instal
   constexpr std::string_view kIndex = "reset index: ";
   TRY(const auto api, own_api(machine, ""));
   const auto bootstrap = [&] {
-    return api.put("/v1/acl/bootstrap", fmt::format(R"({{"BootstrapSecret":"{}"}})", token));
+    return api.put("/v1/acl/bootstrap", std::format(R"({{"BootstrapSecret":"{}"}})", token));
   };
   auto made = bootstrap();
   if (const auto at = made.ok() ? std::string::npos : made.error().detail.find(kIndex);
@@ -148,7 +148,7 @@ core::Status found_cluster(const Call& call, Installation& installation, Machine
   TRY(store_context(call, machine, machine.address(), token));
   ::unlink(reserved.c_str());
   TRY(installation.commit());
-  call.say(fmt::format(
+  call.say(std::format(
       "The cluster runs at https://{}. Its address and management token are in {}: try `nomad status`.",
       machine.address(), own_contexts(call)));
   if (backup == nullptr)

@@ -2,13 +2,13 @@
 #include "cli/features/machines/installation.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
+#include <format>
 
 #include "agent/run.h"
 #include "cli/common/job_file.h"
@@ -273,7 +273,7 @@ core::Result<bool> Installation::start_joining_server(const Machine& machine, co
 // In the foreground the agent ends with this command, so the command stays.
 core::Result<bool> Installation::leave_running(const core::Error& why) {
   const bool runs = launcher_->runs();
-  const auto text = fmt::format(
+  const auto text = std::format(
       "{}\nThis server may be a voter already, so {}. To take it out, run `nomad cluster remove` on another "
       "machine, and then `nomad cluster leave` here.",
       why.detail,
@@ -296,7 +296,7 @@ core::Status Installation::await_ready(const Machine& machine, const std::string
       watch.observe(info.catch_up, bytes, asked);
       if (info.catch_up && !info.catch_up->done && asked >= show_at) {
         show_at = asked + kCatchUpShownEvery;
-        call_.say(fmt::format("The server is catching up: {} MiB on disk, at index {}", bytes >> 20,
+        call_.say(std::format("The server is catching up: {} MiB on disk, at index {}", bytes >> 20,
                               info.catch_up->index));
       }
     }

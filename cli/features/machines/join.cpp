@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `cluster join`: checks a server against the ticket's fingerprint, and only then shows it the secret.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "agent/run.h"
 #include "cli/cluster/requests.h"
@@ -39,7 +40,7 @@ core::Status check_port(const std::string& host, std::uint64_t port, const char*
   if (status.ok()) return status;
   return core::Error{
       core::Errc::unavailable,
-      fmt::format("The {} port {} is closed: {}. Is the server running, and does a firewall let this "
+      std::format("The {} port {} is closed: {}. Is the server running, and does a firewall let this "
                   "machine in?",
                   what, core::join_host_port(host, server.port), status.error().detail)};
 }
@@ -47,7 +48,7 @@ core::Status check_port(const std::string& host, std::uint64_t port, const char*
 core::Status check_clock(const Call& call, const std::string& server, core::WallTime theirs) {
   const auto ahead = std::chrono::round<std::chrono::seconds>(call.context.now() - theirs);
   if (std::chrono::abs(ahead) <= kClocksMayDiffer) return core::ok_status();
-  return core::invalid(fmt::format(
+  return core::invalid(std::format(
       "This machine's clock is {} {} that of {}. Set both: timedatectl set-ntp true",
       core::format_duration(std::chrono::abs(ahead)), ahead.count() > 0 ? "ahead of" : "behind", server));
 }
@@ -129,7 +130,7 @@ core::Result<int> finish_join(const Call& call, const TicketText& ticket, const 
     call.err("Warning: no context was stored: " + stored.error().detail);
   if (is_ready)
     call.say(
-        fmt::format("{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set "
+        std::format("{} has joined as a {}, at {}. Commands on this machine need a token: nomad context set "
                     "-token <token>",
                     machine.name, core::to_word(ticket.role), machine.ip));
   return installation.follow();
@@ -147,12 +148,12 @@ void warn_of_unused_flags(const Call& call, const Installation& installation, co
   for (const auto& [flag, value] :
        {std::pair{"name", machine.name}, {"advertise", machine.ip}, {"port", std::to_string(machine.port)}})
     if (call.has(flag) && call.text(flag) != value)
-      call.err(fmt::format("Warning: -{} has no effect, since {} sets {}", flag, installation.configuration(),
+      call.err(std::format("Warning: -{} has no effect, since {} sets {}", flag, installation.configuration(),
                            value));
   for (const char* flag : {"dc", "san", "no-client"})
     if (call.has(flag))
       call.err(
-          fmt::format("Warning: -{} has no effect, since {} is kept", flag, installation.configuration()));
+          std::format("Warning: -{} has no effect, since {} is kept", flag, installation.configuration()));
 }
 
 // Joins again with a new key, after the cluster has refused the machine's certificate. `why` is the reason
@@ -161,7 +162,7 @@ core::Result<int> join_with_new_key(const Call& call, const TicketText& ticket, 
                                     Installation& installation, const std::string& why) {
   TRY(const auto setup, agent::read_setup(installation.settings()));
   if (setup.server != (ticket.role == core::server::MemberRole::server))
-    return core::invalid(fmt::format("{}. It was a {}: to change its role, run `nomad cluster leave` first.",
+    return core::invalid(std::format("{}. It was a {}: to change its role, run `nomad cluster leave` first.",
                                      why, setup.server ? "server" : "client"));
   TRY(const auto address, core::parse_host_port(setup.http_address, 0));
   Machine machine;
@@ -215,7 +216,7 @@ core::Result<int> join_cluster(Call& call) {
   TRY(installation.write_node_pool(node_pool));
   TRY(installation.write(machine));
   if (server) {
-    const auto cause = fmt::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",
+    const auto cause = std::format("The other servers must reach {} on port {} (TCP) and {} (TCP and UDP).",
                                    machine.ip, machine.port + 1, machine.port + 2);
     TRY(const bool is_ready, installation.start_joining_server(machine, cause));
     return finish_join(call, ticket, found, machine, installation, is_ready);

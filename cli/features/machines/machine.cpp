@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/machines/machine.h"
 
-#include <fmt/format.h>
 #include <netdb.h>
 #include <pwd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "agent/run.h"
 #include "cli/contexts.h"
 #include "core/base/digests/digest.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 #include "net/tls/member_certificate.h"
 #include "net/uv/addresses/interfaces.h"
 #include "net/uv/tcp.h"
@@ -57,9 +57,9 @@ core::Result<std::string> only_address(const Call& call) {
   }
   const auto& found = v4.empty() ? v6 : v4;
   if (found.size() > 1)
-    return core::invalid(fmt::format(
+    return core::invalid(std::format(
         "This machine has several addresses: {}. Name the one that the other machines reach: -advertise {}",
-        fmt::join(shown, ", "), found.front()));
+        core::join(shown, ", "), found.front()));
   if (found.empty()) call.err("Warning: this machine has only a loopback address, so no other can join it");
   return found.empty() ? "127.0.0.1" : found.front();
 }
@@ -67,8 +67,8 @@ core::Result<std::string> only_address(const Call& call) {
 void warn_of_programs(const Call& call) {
   const auto facts = agent::machine_facts();
   if (!facts.packages.empty())
-    call.err(fmt::format("Warning: some tasks need programs that are missing: apt install {}",
-                         fmt::join(facts.packages, " ")));
+    call.err(std::format("Warning: some tasks need programs that are missing: apt install {}",
+                         core::join(facts.packages, " ")));
   for (const auto& fault : facts.unusable) call.err("Warning: " + fault);
 }
 
@@ -84,7 +84,7 @@ core::Status check_free(const Machine& machine, bool server) {
     if (!listener.ok())
       return core::Error{
           listener.error().code,
-          fmt::format(
+          std::format(
               "Port {} cannot be used: {}. Stop the program that uses it, or choose other ports with -port.",
               port, listener.error().detail)};
   }
@@ -94,7 +94,7 @@ core::Status check_free(const Machine& machine, bool server) {
 std::string literal(const std::string& text) { return core::to_json(text); }
 
 std::string backup_block(const core::server::BackupPlan& plan) {
-  auto out = fmt::format(R"(
+  auto out = std::format(R"(
 # The leader saves these backups. `path` is a directory, by default below data_dir, or s3://bucket/prefix.
 snapshot_schedule {{
   every = "{}"
@@ -106,7 +106,7 @@ snapshot_schedule {{
                                    {"region", plan.s3_region},
                                    {"access_key", plan.s3_access_key},
                                    {"secret_key", plan.s3_secret_key}})
-    if (!value.empty()) out += fmt::format("  s3_{} = {}\n", key, literal(value));
+    if (!value.empty()) out += std::format("  s3_{} = {}\n", key, literal(value));
   return out + "}\n";
 }
 
@@ -222,7 +222,7 @@ std::string configuration_text(const Machine& machine, const std::string& data_d
   };
   const auto alt_names =
       machine.alt_names.empty() ? "" : "\n  subject_alt_names = " + core::to_json(machine.alt_names) + "\n";
-  return fmt::format(
+  return std::format(
              R"(# Written by `nomad cluster`; edit it as you like, or add files beside it. `nomad help -settings` lists all keys.
 
 name       = {}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // `cluster remove`: shows what a removal would strand, starts it, and follows it. The leader does the work.
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <format>
 
 #include "cli/call.h"
 #include "cli/common/progress.h"
@@ -70,7 +70,7 @@ core::Status ask_another(Call& call, const RemovalPlan& plan) {
 core::Status remove_by_leader(Call& call, const RemovalPlan& plan, std::optional<core::Duration> deadline) {
   const auto& id = plan.machine.id();
   TRY(call.api.put("/v1/cluster/removals",
-                   fmt::format(R"({{"Machine":{},"Deadline":{},"Force":{}}})", core::to_json(id),
+                   std::format(R"({{"Machine":{},"Deadline":{},"Force":{}}})", core::to_json(id),
                                deadline ? std::to_string(deadline->count()) : "null", call.has("force"))));
   auto seen_at = call.context.now();
   auto other = plan.other_server;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/machines/remove_by_routes.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/features/machines/requests.h"
@@ -85,7 +85,7 @@ core::Status remove_by_routes(const Api& api, const core::model::MachineIds& mac
                               const std::function<core::Status()>& may_detach) {
   const auto drain = [&] {
     return put_to_node(api, machine.node, "/drain",
-                       fmt::format(R"({{"DrainSpec":{{"Deadline":{}}}}})", deadline.count()));
+                       std::format(R"({{"DrainSpec":{{"Deadline":{}}}}})", deadline.count()));
   };
   TRY(drain());
   auto stage = core::model::RemovalStage::draining;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/machines/requests.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/base/text/base64.h"
 #include "net/secure/at_rest.h"
@@ -13,14 +13,14 @@ core::Result<IssuedTicket> issue_ticket(const Api& api, core::server::MemberRole
                                         std::uint64_t uses, const std::string& node_pool) {
   return decoded<IssuedTicket>(
       api.put("/v1/cluster/tickets",
-              fmt::format(R"({{"Role":"{}","TTL":{},"MaxUses":{},"NodePool":{}}})", core::to_word(role),
+              std::format(R"({{"Role":"{}","TTL":{},"MaxUses":{},"NodePool":{}}})", core::to_word(role),
                           core::to_json(ttl), uses, core::to_json(node_pool))));
 }
 
 core::Result<std::string> new_recovery_key(const Api& api) {
   const auto key = net::secure::random_key();
   TRY(api.put("/v1/cluster/recovery-key",
-              fmt::format(R"({{"PublicKey":"{}"}})", core::to_base64(net::secure::box_public_key(key)))));
+              std::format(R"({{"PublicKey":"{}"}})", core::to_base64(net::secure::box_public_key(key)))));
   return net::secure::format_key(key);
 }
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/machines/restore.h"
 
-#include <fmt/format.h>
-
-#include <fmt/ranges.h>
+#include <format>
 #include <fstream>
 
 #include "agent/run.h"
 #include "cli/common/restore_text.h"
+#include "core/base/text/join.h"
 #include "core/model/volume/dynamic_host_volume.h"
 
 namespace cli::enroll {
@@ -32,7 +31,7 @@ core::Result<std::vector<std::string>> send_hints(const std::vector<core::server
       http.send(*address,
                 {.method = net::http::Method::put,
                  .target = "/v1/cluster/server-hint",
-                 .body = fmt::format(R"({{"RPCPort":{}}})", machine.port + 1),
+                 .body = std::format(R"({{"RPCPort":{}}})", machine.port + 1),
                  .tls = tls,
                  .timeout = kHintTimeout},
                 [&, name = clients[next].name](const core::Result<net::http::Response>& answer) {
@@ -56,7 +55,7 @@ core::Result<Backup> open_backup(const Call& call) {
   const auto unreadable = agent::unreadable_variables(*out.state.view, out.kit.wrapping_keys);
   out.without_keys = unreadable > 0;
   if (out.without_keys && !call.has("without-keys"))
-    return core::invalid(fmt::format(
+    return core::invalid(std::format(
         "{} lacks the key that decrypts {} of its variables, so nothing was changed. The key is in the file "
         "secrets.keyring of the cluster's servers, and in each scheduled backup. To restore without those "
         "variables, use -without-keys.",
@@ -86,13 +85,13 @@ core::Status recall_clients(const Call& call, const Backup& backup, const Machin
     if (!member.removed && member.role == core::server::MemberRole::client) clients.push_back(member);
   TRY(const auto missed, send_hints(clients, machine));
   if (!clients.empty())
-    call.say(fmt::format("{} of {} clients were told of this server.", clients.size() - missed.size(),
+    call.say(std::format("{} of {} clients were told of this server.", clients.size() - missed.size(),
                          clients.size()));
   if (!missed.empty())
-    call.err(fmt::format(
+    call.err(std::format(
         "Warning: on {}, set client.servers to [\"{}\"] and reload the agent. If such a machine is lost too, "
         "jobs and volumes wait five minutes for it, or until `nomad cluster remove -force <name>`.",
-        fmt::join(missed, ", "),
+        core::join(missed, ", "),
         core::join_host_port(machine.ip, static_cast<std::uint16_t>(machine.port + 1))));
   return core::ok_status();
 }

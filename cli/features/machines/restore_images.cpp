@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/machines/restore_images.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "cli/cluster/requests.h"
 #include "cli/common/progress.h"
@@ -73,7 +73,7 @@ core::Status send_image(Api api, const Backup& backup, const core::server::Backu
 
 void warn_of_image(const Call& call, const core::model::PushedImage& image, const core::Error& why) {
   call.err(
-      fmt::format("Warning: image {} of namespace {} is not restored. Push it again unless a remaining node "
+      std::format("Warning: image {} of namespace {} is not restored. Push it again unless a remaining node "
                   "has it. Cause: {}",
                   image.pushed_as, image.key.ns, why.detail));
 }
@@ -95,7 +95,7 @@ core::Result<SentImages> send_images(const Call& call, const Api& api, const Bac
   out.node = core::NodeId{nodes.front().id};
   const auto place = place_of_images(backup);
   for (const auto& image : images) {
-    call.out(fmt::format("Restoring image {} ({})", image.pushed_as, size_text(image.content.bytes())));
+    call.out(std::format("Restoring image {} ({})", image.pushed_as, size_text(image.content.bytes())));
     const auto sent = send_image(api, backup, place, image);
     if (interrupted()) return core::Error{core::Errc::unavailable, "Interrupted"};
     sent.ok() ? out.images.push_back(image) : warn_of_image(call, image, sent.error());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `cluster rotate-ca`: asks the servers to replace the CA, and shows how far they are.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/features/machines/context_servers.h"
@@ -64,7 +65,7 @@ std::string straggler_names(const std::vector<core::model::CaStraggler>& machine
   for (std::size_t i = 0; i < std::min(machines.size(), kStragglersShown); ++i)
     out += (i == 0 ? "" : ", ") + plain_word(machines[i].name);
   return machines.size() > kStragglersShown
-             ? fmt::format("{} and {} more", out, machines.size() - kStragglersShown)
+             ? std::format("{} and {} more", out, machines.size() - kStragglersShown)
              : out;
 }
 
@@ -128,7 +129,7 @@ core::Result<int> rotate_ca(Call& call) {
   const auto reply = looks ? call.api.get(kRotationPath)
                      : cancels
                          ? call.api.remove(kRotationPath)
-                         : call.api.put(kRotationPath, fmt::format(R"({{"Force":{}}})", call.has("force")));
+                         : call.api.put(kRotationPath, std::format(R"({{"Force":{}}})", call.has("force")));
   if (!reply.ok() && reply.error().code == core::Errc::not_found)
     return core::Error{core::Errc::unsupported,
                        "Replacing the CA needs release 0.4 on all servers, and the server at " +

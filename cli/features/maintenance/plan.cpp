@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/maintenance/plan.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 
 #include "cli/features/maintenance/progress.h"
 #include "core/base/limits/maintenance.h"
+#include "core/base/text/join.h"
 #include "net/uv/addresses/resolver.h"
 
 namespace cli::maintenance {
@@ -19,9 +18,7 @@ using core::limits::kDomainsLookedUpMax;
 using core::maintenance::Plan;
 using core::maintenance::PlannedMachine;
 
-std::string listed(const std::vector<std::string>& names) {
-  return fmt::format("{}", fmt::join(names, ", "));
-}
+std::string listed(const std::vector<std::string>& names) { return core::join(names, ", "); }
 
 void show_turns(const Call& call, const Plan& plan, bool reboots) {
   std::vector<Row> rows{reboots ? Row{"Turn", "Machine", "Role", "Moves First", "Pauses"}
@@ -64,7 +61,7 @@ void show_single_domains(const Call& call, const Plan& plan) {
       call.say(host + " points only at " + machine->name + ", so the site pauses with that machine.");
   }
   if (asked > kDomainsLookedUpMax)
-    call.say(fmt::format("Only {} of {} domains were looked up.", kDomainsLookedUpMax, asked));
+    call.say(std::format("Only {} of {} domains were looked up.", kDomainsLookedUpMax, asked));
 }
 
 }  // namespace

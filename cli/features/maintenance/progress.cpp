@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/maintenance/progress.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/features/maintenance/plan.h"
@@ -31,7 +31,7 @@ std::string turn_text(const Campaign& campaign) {
   for (std::size_t i = 0; i < campaign.current.size() && i < kMachinesNamedMax; ++i)
     names += (i == 0 ? "" : ", ") + campaign.current[i].name;
   if (campaign.current.size() > kMachinesNamedMax)
-    names += fmt::format(" and {} more", campaign.current.size() - kMachinesNamedMax);
+    names += std::format(" and {} more", campaign.current.size() - kMachinesNamedMax);
   if (campaign.step == Step::handing_over) return names + ": handing over its work";
   if (campaign.step == Step::restarting)
     return names + (campaign.request.reboots ? ": rebooting" : ": restarting the agent");
@@ -51,7 +51,7 @@ void show_news(const Call& call, const Campaign* before, const Campaign& now) {
 }
 
 std::string machines_text(std::uint64_t count) {
-  return fmt::format("{} machine{}", count, count == 1 ? "" : "s");
+  return std::format("{} machine{}", count, count == 1 ? "" : "s");
 }
 
 core::Status conclude(const Call& call, const Campaign& last, Stage goal) {
@@ -98,7 +98,7 @@ core::Status follow_campaign(Call& call, Campaign campaign, Stage goal) {
       call.api.choose_server();
       if (call.context.now() - seen_at < campaign.request.timeout + std::chrono::minutes(1)) return false;
       return core::within(
-          fmt::format("This command has lost the servers. `nomad cluster {} -follow` tries again",
+          std::format("This command has lost the servers. `nomad cluster {} -follow` tries again",
                       campaign.noun()),
           now.error());
     }

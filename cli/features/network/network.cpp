@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 // `network enable`, `disable` and `status`.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/features/network/switching.h"
+#include "core/base/text/join.h"
 #include "core/features/network/server/network_status.h"
 
 namespace cli {
@@ -33,8 +34,8 @@ void print_outsiders(const NetworkStatus& status, const std::function<void(const
   std::size_t count = 0;
   for (const auto& node : status.nodes)
     if (node.state != NetworkNode::State::down && !node.reason.empty() && ++count <= kOutsidersShown)
-      print(fmt::format("node {} is not in the cluster network: {}", node.name, node.reason));
-  if (count > kOutsidersShown) print(fmt::format("neither are {} more nodes", count - kOutsidersShown));
+      print(std::format("node {} is not in the cluster network: {}", node.name, node.reason));
+  if (count > kOutsidersShown) print(std::format("neither are {} more nodes", count - kOutsidersShown));
 }
 
 core::Result<int> network_enable(Call& call) {
@@ -60,21 +61,20 @@ core::Result<int> show_network(Call& call) {
     call.say("The cluster network is off. `nomad network enable` switches it on.");
     return 0;
   }
-  call.out(call.key_values({{"Range", fmt::format("{} (subnets for {} nodes)", status.range, status.subnets)},
+  call.out(call.key_values({{"Range", std::format("{} (subnets for {} nodes)", status.range, status.subnets)},
                             {"Service Addresses", status.services}}));
   std::vector<Row> rows{{"Node", "State", "Subnet", "Endpoints", "WireGuard", "MTU", "Cannot Reach"}};
   for (const auto& node : status.nodes)
     rows.push_back(
         {node.name, std::string(core::to_word(node.state)), node.subnet,
-         fmt::format("{}{}", fmt::join(node.endpoints, ","),
+         std::format("{}{}", core::join(node.endpoints, ","),
                      node.seen.empty() ? "" : " behind " + node.seen.substr(0, node.seen.rfind(':'))),
-         node.wireguard, node.mtu == 0 ? "" : std::to_string(node.mtu),
-         fmt::format("{}", fmt::join(node.unreachable, ","))});
+         node.wireguard, node.mtu == 0 ? "" : std::to_string(node.mtu), core::join(node.unreachable, ",")});
   if (!status.nodes.empty()) call.out("\n" + call.table(std::move(rows)));
   print_outsiders(status, [&](const std::string& line) { call.say("Note: " + line); });
   for (const auto& node : status.nodes)
     for (const auto& [other, percent] : node.losses)
-      call.say(fmt::format("Warning: node {} loses packets to {}: about {} % of its probes get no answer",
+      call.say(std::format("Warning: node {} loses packets to {}: about {} % of its probes get no answer",
                            node.name, other, percent));
   return 0;
 }

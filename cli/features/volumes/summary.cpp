@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/volumes/summary.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "cli/common/parallel_reads.h"
 #include "core/base/limits/volume_copies.h"
@@ -36,7 +36,7 @@ void describe_copies(const Call& call, std::span<const HostVolumeStub> volumes, 
 }
 
 std::string trash_advice(const std::string& ns, const std::string& name) {
-  return fmt::format(
+  return std::format(
       "The trash keeps the data for {} days. '{}' brings it back, and '{}' frees its space now",
       core::limits::kTrashKept / std::chrono::hours(24), core::model::volume_command("undelete", ns, name),
       core::model::volume_command("trash -empty", ns, name));

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 // `volume import` and `volume export`.
 #include <fcntl.h>
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <sstream>
 
 #include "agent/features/volumes/volume_transfer.h"
@@ -17,6 +16,7 @@
 #include "cli/features/volumes/docker.h"
 #include "cli/features/volumes/trash.h"
 #include "cli/volume/host_volume.h"
+#include "core/base/text/join.h"
 
 namespace cli {
 namespace {
@@ -149,16 +149,16 @@ class VolumeTransfer {
     end_line();
     if (disarmed && progress.privileged > 0)
       call_.err(
-          fmt::format("Warning: {} files have lost their set-user-id or set-group-id bit, or their "
+          std::format("Warning: {} files have lost their set-user-id or set-group-id bit, or their "
                       "capabilities; -setuid keeps those",
                       progress.privileged));
     if (progress.lost_acls > 0)
       call_.err(
-          fmt::format("Warning: {} files have lost their ACLs; make the archive with tar --xattrs "
+          std::format("Warning: {} files have lost their ACLs; make the archive with tar --xattrs "
                       "--xattrs-include='*'",
                       progress.lost_acls));
     if (ends.live) call_.err("Warning: with -live, files that were written meanwhile may not fit together");
-    return fmt::format("{} files and folders with {}, of which {} were sent", progress.entries,
+    return std::format("{} files and folders with {}, of which {} were sent", progress.entries,
                        size_text(progress.done), size_text(progress.sent));
   }
 
@@ -219,8 +219,8 @@ core::Result<std::set<std::string>> source_writers(const Call& call, const std::
   }
   if (running.empty()) return out;
   return core::Error{core::Errc::in_use,
-                     fmt::format("a running container can write to it; add -live, or run: docker stop {}",
-                                 fmt::join(running, " "))};
+                     std::format("a running container can write to it; add -live, or run: docker stop {}",
+                                 core::join(running, " "))};
 }
 
 core::Result<agent::Imported> import_from_docker(const Call& call, const std::string& volume,
@@ -287,9 +287,9 @@ core::Result<int> import_volume(Call& call) {
   if (auto taken = undelete_new_entries(call, {imported->entry}, imported->replaces); !taken.ok())
     return core::Error{
         taken.error().code,
-        fmt::format("{}\nAll data has arrived. To make it the volume: nomad volume undelete{} {}{}",
+        std::format("{}\nAll data has arrived. To make it the volume: nomad volume undelete{} {}{}",
                     taken.error().detail, inside, imported->replaces ? "-replace " : "", imported->entry)};
-  call.say(fmt::format("Imported volume {} on node {}: {}", core::quoted(call.word(0)),
+  call.say(std::format("Imported volume {} on node {}: {}", core::quoted(call.word(0)),
                        call.id(transfer.node), summary));
   if (existed && call.has("replace"))
     call.say("What it had before is in the trash: nomad volume trash" + inside);
@@ -356,7 +356,7 @@ core::Status export_to_docker(const Call& call, const std::string& volume, agent
                        "Docker has that volume already; remove it, or choose another name"};
   };
   TRY(ends.confirm());
-  PartialExport partial(fmt::format("{}/{}.{}", image::scratch_root(call.context), volume, ::geteuid()));
+  PartialExport partial(std::format("{}/{}.{}", image::scratch_root(call.context), volume, ::geteuid()));
   TRY(partial.claim());
   TRY(const auto archive, fetch_archive(partial.number(), docker::Holder::kMountPoint + 1, ends));
   if (auto filled = fill_docker_volume(volume, archive.number()); !filled.ok()) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/base/text/tar.h"
 
-#include <fmt/core.h>
-
+#include <format>
 #include <numeric>
 
 namespace core {
@@ -20,23 +19,23 @@ std::string tar_header(std::string_view name, std::uint64_t size, unsigned mode,
   std::string out(kTarBlock, '\0');
   const auto put = [&out](std::size_t at, std::string_view text) { out.replace(at, text.size(), text); };
   put(0, name);
-  put(kMode, fmt::format("{:07o}", mode));
+  put(kMode, std::format("{:07o}", mode));
   put(kUid, "0000000");
   put(kGid, "0000000");
   if (size < std::uint64_t{1} << 33) {
-    put(kSize, fmt::format("{:011o}", size));
+    put(kSize, std::format("{:011o}", size));
   } else {  // GNU's binary form
     out[kSize] = '\x80';
     for (std::size_t i = 0; i < 8; ++i) out[kTime - 1 - i] = static_cast<char>(size >> (8 * i));
   }
-  put(kTime, fmt::format("{:011o}", modified.ns / 1'000'000'000));
+  put(kTime, std::format("{:011o}", modified.ns / 1'000'000'000));
   put(kChecksum, "        ");
   put(kType, "0");
   put(kMagic, "ustar");
   put(kVersion, "00");
   const auto sum =
       std::accumulate(out.begin(), out.end(), 0U, [](unsigned all, unsigned char c) { return all + c; });
-  put(kChecksum, fmt::format("{:06o}", sum) + '\0');
+  put(kChecksum, std::format("{:06o}", sum) + '\0');
   return out;
 }
 

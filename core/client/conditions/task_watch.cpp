@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/conditions/task_watch.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
 namespace core::client {
@@ -22,12 +21,12 @@ constexpr double kThrottledShare = 0.25, kStillThrottledShare = 0.1;
 model::Condition describe_kills(const TaskReading& reading) {
   return {.detail =
               "the kernel has killed a process of the task for lack of memory (OOM kill)" +
-              (reading.memory_limit_mb > 0 ? fmt::format("; the task may use {} MiB", reading.memory_limit_mb)
+              (reading.memory_limit_mb > 0 ? std::format("; the task may use {} MiB", reading.memory_limit_mb)
                                            : std::string())};
 }
 
 model::Condition describe_throttling(double share) {
-  return {.detail = fmt::format("the task is throttled: it waits for its CPU limit {:.0f} % of the time",
+  return {.detail = std::format("the task is throttled: it waits for its CPU limit {:.0f} % of the time",
                                 100 * std::min(share, 1.0))};
 }
 
@@ -38,7 +37,7 @@ model::Condition describe_stop(const StoppedProcess& process) {
       name, [](char c) { return c < ' ' || c > '~'; }, '?');
   return {
       .subject = name,
-      .detail = fmt::format("the process {} ({}) is stopped, by SIGSTOP or a debugger", process.pid, name)};
+      .detail = std::format("the process {} ({}) is stopped, by SIGSTOP or a debugger", process.pid, name)};
 }
 
 }  // namespace

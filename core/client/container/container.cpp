@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/container/container.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/client/container/engine_trouble.h"
 
@@ -20,7 +20,7 @@ ExitResult exit_result(const ContainerState& exited) {
   if (result.error.empty() && exited.oom_killed)
     result.error = "OOM Killed";
   else if (result.error.empty() && exited.exit_code != 0)
-    result.error = fmt::format("Docker container exited with non-zero exit code: {}", exited.exit_code);
+    result.error = std::format("Docker container exited with non-zero exit code: {}", exited.exit_code);
   return result;
 }
 
@@ -193,7 +193,7 @@ void Container::on_found(const Result<Inspection>& found) {
   if (!found.ok() && found.error().code != Errc::not_found) return retry_start(Finding{}, found.error());
   if (found.ok() && found->state.running) {
     if (++name_conflicts_ <= kNameConflictsMax) return enter(HaltingLeftover{});
-    return finish(start_failure({Errc::unavailable, fmt::format("the container {} still runs", spec_.name)}));
+    return finish(start_failure({Errc::unavailable, std::format("the container {} still runs", spec_.name)}));
   }
   reused_ = found.ok() && found->state.status != "removing" && found->state.status != "dead";
   started_before_ = reused_ ? found->state.started_at : "";
@@ -241,7 +241,7 @@ void Container::on_created(const Result<std::string>& id) {
     return finish(start_failure({Errc::unavailable, id.error().detail}));
   if (id.error().code != Errc::conflict) return retry_start(Creating{}, id.error());
   if (++name_conflicts_ <= kNameConflictsMax) return enter(RemovingLeftover{});
-  finish(start_failure({Errc::rejected, fmt::format("a container named {} cannot be removed", spec_.name)}));
+  finish(start_failure({Errc::rejected, std::format("a container named {} cannot be removed", spec_.name)}));
 }
 
 void Container::on_inspected(const Result<Inspection>& found) {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/csi/mounts.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/client/csi/names.h"
 #include "core/server/retries.h"
@@ -213,14 +212,14 @@ void Mounts::on_failure(const Key& key, Volume& volume, MountStep step, const Er
   if (is_transient(error.code) && (by_servers || failures < kMountAttemptsMax)) {
     if (failures == 2)
       out_.remarks.push_back(
-          {{key.first, ""}, "Volumes", fmt::format("Waiting for volume {}: {}", quoted(id), cause)});
+          {{key.first, ""}, "Volumes", std::format("Waiting for volume {}: {}", quoted(id), cause)});
     return;
   }
   if (waiting_.erase(key.first) == 0) return;
   LOG(log_, warn, "cannot mount an allocation's volume", {"alloc_id", key.first}, {"volume", id},
       {"step", to_text(step)}, {"error", cause});
   // The allocation's other volumes are unmounted with Unmount: tasks of an earlier agent may still use them.
-  out_.mounted.push_back({key.first, Error{error.code, fmt::format("Volume {}: {}", quoted(id), cause)}});
+  out_.mounted.push_back({key.first, Error{error.code, std::format("Volume {}: {}", quoted(id), cause)}});
 }
 
 void Mounts::answer_if_mounted(const AllocId& alloc) {

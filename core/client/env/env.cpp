@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/env/env.h"
 
-#include <fmt/format.h>
 #include <algorithm>
+#include <format>
 
 #include "core/base/assert.h"
 #include "core/client/env/env_ports.h"
@@ -157,7 +157,7 @@ TaskEnv::TaskEnv(const EnvSource& from) : node_(node_values(from.node, from.regi
   add_ports(from.alloc, from.task, {from.group_ip, from.group_interface}, env);
   if (const auto* group = from.alloc.job->group(from.alloc.task_group)) add_upstreams(*group, env);
   if (std::ranges::any_of(model::identities_of(from.task), &model::WorkloadIdentity::env))
-    env["NOMAD_UNIX_ADDR"] = fmt::format("unix://{}/api.sock", from.secrets_dir);
+    env["NOMAD_UNIX_ADDR"] = std::format("unix://{}/api.sock", from.secrets_dir);
   auto meta = meta_of(from);
   for (auto& [name, value] : meta) value = replace(value);
   env.merge(meta);

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/firewall/neighbours.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/text/ascii.h"
@@ -47,11 +46,11 @@ std::vector<Opening> cluster_openings(const Passage& passage, const ForeignChain
     std::erase(words, '"');
     out.push_back({match, std::string(kClusterComment) + words});
   };
-  if (!chain.forward && passage.tunnel_port != 0) add(fmt::format("udp dport {}", passage.tunnel_port));
+  if (!chain.forward && passage.tunnel_port != 0) add(std::format("udp dport {}", passage.tunnel_port));
   if (!passage.cluster || chain.family == "ip6") return out;
-  add(fmt::format("iifgroup {}", kClusterInterfaceGroup));
+  add(std::format("iifgroup {}", kClusterInterfaceGroup));
   if (chain.forward)
-    add(fmt::format("oifgroup {}", kClusterInterfaceGroup));
+    add(std::format("oifgroup {}", kClusterInterfaceGroup));
   else if (!passage.cluster->device.empty())
     add("iifname \"" + passage.cluster->device + "\"");
   return out;
@@ -93,7 +92,7 @@ class Listing {
     const auto refusal = std::ranges::find_if(rules, refuses_all);
     if (std::find(rules.begin(), refusal, rule) != refusal) return;
     command("-D " + rule);
-    command(fmt::format("-I {} {}{}", chain, refusal - rules.begin() + 1, rule.substr(chain.size())));
+    command(std::format("-I {} {}{}", chain, refusal - rules.begin() + 1, rule.substr(chain.size())));
   }
   void remove(const std::string& rule) {
     if (has("-A " + rule)) command("-D " + rule);
@@ -102,7 +101,7 @@ class Listing {
     if (has_chain(chain)) command("-F " + chain + "\n-X " + chain);
   }
   std::string script(std::string_view table) const {
-    return commands_.empty() ? "" : fmt::format("*{}\n{}COMMIT\n", table, commands_);
+    return commands_.empty() ? "" : std::format("*{}\n{}COMMIT\n", table, commands_);
   }
 
  private:
@@ -117,10 +116,10 @@ void pass_bridge(const Settings& settings, Listing& filter) {
   const auto& bridge = settings.bridge;
   const auto chain = "NOMAD-FWD-" + bridge;
   std::vector<std::string> rules{
-      fmt::format("{0} -j MARK --set-xmark {1:#x}/{1:#x}", chain, kAdmittedMark), chain + " -j NOMAD-ADMIN",
-      fmt::format("{} -j MARK --set-xmark 0x0/{:#x}", chain, kAdmittedMark),
-      fmt::format("{} -i {} -j ACCEPT", chain, bridge),
-      fmt::format("{} -o {} {}-j ACCEPT", chain, bridge,
+      std::format("{0} -j MARK --set-xmark {1:#x}/{1:#x}", chain, kAdmittedMark), chain + " -j NOMAD-ADMIN",
+      std::format("{} -j MARK --set-xmark 0x0/{:#x}", chain, kAdmittedMark),
+      std::format("{} -i {} -j ACCEPT", chain, bridge),
+      std::format("{} -o {} {}-j ACCEPT", chain, bridge,
                   settings.direct_routing ? "" : "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT ")};
   if (filter.rules_of(chain) != rules) {
     filter.command((filter.has_chain(chain) ? "-F " : "-N ") + chain);
@@ -131,10 +130,10 @@ void pass_bridge(const Settings& settings, Listing& filter) {
 
 void pass_cluster(const ClusterSite& site, Listing& filter) {
   const std::string chain = "NOMAD-CLUSTER", devices = std::string(kClusterDevicePrefix) + "+";
-  const std::vector<std::string> rules{fmt::format("{} -i {} -j NOMAD-ADMIN", chain, devices),
-                                       fmt::format("{} -o {} -j NOMAD-ADMIN", chain, devices),
-                                       fmt::format("{} -i {} -j ACCEPT", chain, devices),
-                                       fmt::format("{} -o {} -j ACCEPT", chain, devices)};
+  const std::vector<std::string> rules{std::format("{} -i {} -j NOMAD-ADMIN", chain, devices),
+                                       std::format("{} -o {} -j NOMAD-ADMIN", chain, devices),
+                                       std::format("{} -i {} -j ACCEPT", chain, devices),
+                                       std::format("{} -o {} -j ACCEPT", chain, devices)};
   if (filter.rules_of(chain) != rules) {
     filter.command((filter.has_chain(chain) ? "-F " : "-N ") + chain);
     for (const auto& rule : rules) filter.command("-A " + rule);
@@ -146,7 +145,7 @@ void pass_cluster(const ClusterSite& site, Listing& filter) {
 
 void remove_old_filters(const Settings& settings, const Passage& passage, Family family, Listing& filter) {
   // This rule opened every port, and would now count as the operator's permission.
-  filter.remove(fmt::format("NOMAD-ADMIN -d {} -o {} -j ACCEPT", settings.subnet[family], settings.bridge));
+  filter.remove(std::format("NOMAD-ADMIN -d {} -o {} -j ACCEPT", settings.subnet[family], settings.bridge));
   for (const auto& rule : filter.rules_of("FORWARD"))
     if (jump_target(rule) == "NOMAD-CONTAINERS") filter.remove(rule);
   filter.remove_chain("NOMAD-CONTAINERS");
@@ -169,18 +168,18 @@ std::string nft_openings(const Settings& settings, const Passage& passage,
     if (chain.locked || (!chain.drops && !chain.refusal)) continue;
     auto wanted = openings_for(settings, passage, chain);
     for (auto& one : cluster_openings(passage, chain)) wanted.push_back(std::move(one));
-    const auto where = fmt::format("{} {} {}", chain.family, chain.table, chain.name);
+    const auto where = std::format("{} {} {}", chain.family, chain.table, chain.name);
     const auto command = firewalld       ? "insert rule " + where
-                         : chain.refusal ? fmt::format("insert rule {} position {}", where, *chain.refusal)
+                         : chain.refusal ? std::format("insert rule {} position {}", where, *chain.refusal)
                                          : "add rule " + where;
     for (const auto& one : wanted)
       if (std::ranges::find(chain.commented, one.comment, &ForeignChain::Rule::comment) ==
           chain.commented.end())
-        out += fmt::format("{} {} accept comment \"{}\"\n", command, one.match, one.comment);
+        out += std::format("{} {} accept comment \"{}\"\n", command, one.match, one.comment);
     for (const auto& rule : chain.commented)
       if (passage.bridge && rule.comment.starts_with(comment_prefix(settings)) &&
           std::ranges::find(wanted, rule.comment, &Opening::comment) == wanted.end())
-        out += fmt::format("delete rule {} handle {}\n", where, rule.handle);
+        out += std::format("delete rule {} handle {}\n", where, rule.handle);
   }
   return out;
 }
@@ -205,7 +204,7 @@ std::string iptables_filter_changes(const Settings& settings, const Passage& pas
   if ((bridge || cluster) && !filter.has_chain("NOMAD-ADMIN")) filter.command("-N NOMAD-ADMIN");
   if (cluster) pass_cluster(*passage.cluster, filter);
   if (passage.tunnel_port != 0)
-    filter.insert_once(fmt::format("INPUT -p udp -m udp --dport {} -j ACCEPT", passage.tunnel_port));
+    filter.insert_once(std::format("INPUT -p udp -m udp --dport {} -j ACCEPT", passage.tunnel_port));
   if (bridge) {
     pass_bridge(settings, filter);
     remove_old_filters(settings, passage, family, filter);
@@ -213,7 +212,7 @@ std::string iptables_filter_changes(const Settings& settings, const Passage& pas
   if (!passage.dns_address.empty() && family == Family::ipv4)
     for (const char* protocol : {"udp", "tcp"})
       filter.insert_once(
-          fmt::format("INPUT -d {0}/32 -p {1} -m {1} --dport 53 -j ACCEPT", passage.dns_address, protocol));
+          std::format("INPUT -d {0}/32 -p {1} -m {1} --dport 53 -j ACCEPT", passage.dns_address, protocol));
   return filter.script("filter");
 }
 
@@ -223,7 +222,7 @@ std::string iptables_nat_changes(const Settings& settings, const Passage& passag
   if (passage.taken_over.empty()) return "";
   Listing nat(listing);
   nat.remove(
-      fmt::format("POSTROUTING -s {} ! -o {} -j MASQUERADE", settings.subnet[family], settings.bridge));
+      std::format("POSTROUTING -s {} ! -o {} -j MASQUERADE", settings.subnet[family], settings.bridge));
   std::set<std::string> chains;
   for (const char* from : {"POSTROUTING", "CNI-HOSTPORT-DNAT"})
     for (const auto& rule : nat.rules_of(from))

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/firewall/rules.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <string_view>
 
 #include <algorithm>
+#include <format>
 
+#include "core/base/text/join.h"
 #include "core/client/firewall/cluster_part.h"
 
 namespace core::client::firewall {
@@ -23,24 +22,24 @@ const char* header_of(Family family) { return family == Family::ipv4 ? "ip" : "i
 const char* proto_of(Family family) { return family == Family::ipv4 ? "ipv4" : "ipv6"; }
 
 std::string port_match(const PortMapping& port, Family family) {
-  const auto where = port.ip.empty() ? fmt::format("meta nfproto {} fib daddr type local", proto_of(family))
-                                     : fmt::format("{} daddr {}", header_of(family), port.ip);
-  const auto numbers = port.count > 1 ? fmt::format("{}-{}", port.host, port.host + port.count - 1)
+  const auto where = port.ip.empty() ? std::format("meta nfproto {} fib daddr type local", proto_of(family))
+                                     : std::format("{} daddr {}", header_of(family), port.ip);
+  const auto numbers = port.count > 1 ? std::format("{}-{}", port.host, port.host + port.count - 1)
                                       : std::to_string(port.host);
-  return fmt::format("{} {} dport {}", where, port.protocol, numbers);
+  return std::format("{} {} dport {}", where, port.protocol, numbers);
 }
 
 // Given a range of ports to translate to, the kernel would choose any of them. So a range that moves is a
 // map.
 std::string translation(const PortMapping& port, Family family, const std::string& address) {
-  const auto to = fmt::format("dnat {} to ", header_of(family));
+  const auto to = std::format("dnat {} to ", header_of(family));
   if (port.host == port.inside) return to + address;
   if (port.count == 1)
     return to + (family == Family::ipv4 ? address : "[" + address + "]") + ":" + std::to_string(port.inside);
   std::string pairs;
   for (std::int64_t i = 0; i < port.count; ++i)
-    pairs += fmt::format("{}{} : {} . {}", i == 0 ? "" : ", ", port.host + i, address, port.inside + i);
-  return fmt::format("dnat {} addr . port to {} dport map {{ {} }}", header_of(family), port.protocol, pairs);
+    pairs += std::format("{}{} : {} . {}", i == 0 ? "" : ", ", port.host + i, address, port.inside + i);
+  return std::format("dnat {} addr . port to {} dport map {{ {} }}", header_of(family), port.protocol, pairs);
 }
 
 bool applies_to(const PortMapping& port, Family family) {
@@ -57,7 +56,7 @@ RuleTexts published_rules(const Settings& settings, const std::vector<Endpoint>&
         if (!endpoint.needs_table() || endpoint.address[family].empty() || !applies_to(port, family))
           continue;
         const auto spared = family == Family::ipv4 && spares_local_resolvers(port)
-                                ? fmt::format("ip daddr != {{ {} }} ", fmt::join(kLocalResolvers, ", "))
+                                ? std::format("ip daddr != {{ {} }} ", join(kLocalResolvers, ", "))
                                 : "";
         out.push_back(spared + port_match(port, family) + " " +
                       translation(port, family, endpoint.address[family]));
@@ -70,45 +69,45 @@ RuleTexts published_rules(const Settings& settings, const std::vector<Endpoint>&
 RuleTexts never_open_rules(const Settings& settings) {
   RuleTexts out{"tcp dport 22 goto refuse"};
   for (const auto& port : settings.own_ports)
-    out.push_back(fmt::format("{} dport {} goto refuse", port.protocol, port.host));
+    out.push_back(std::format("{} dport {} goto refuse", port.protocol, port.host));
   return out;
 }
 
 // For the groups that must not reach the containers and virtual machines of their node. The name of an uplink
 // may look like that of an engine's bridge, so public addresses stay open there.
 RuleTexts refuse_guests_rules(const std::vector<Endpoint>& endpoints) {
-  RuleTexts out{fmt::format("oifgroup {} goto refuse", kInterfaceGroup)};
+  RuleTexts out{std::format("oifgroup {} goto refuse", kInterfaceGroup)};
   for (const auto& endpoint : endpoints)
     if (!endpoint.needs_table() && !endpoint.address.ipv4.empty())
-      out.push_back(fmt::format("ip daddr {} goto refuse", endpoint.address.ipv4));
+      out.push_back(std::format("ip daddr {} goto refuse", endpoint.address.ipv4));
   out.emplace_back("ip daddr != { 10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16 } return");
-  for (const auto name : kGuestBridges) out.push_back(fmt::format(R"(oifname "{}" goto refuse)", name));
+  for (const auto name : kGuestBridges) out.push_back(std::format(R"(oifname "{}" goto refuse)", name));
   return out;
 }
 
 RuleTexts masquerade_rules(const Settings& settings) {
-  RuleTexts out{fmt::format(R"(ip saddr 127.0.0.0/8 oifname "{}" masquerade)", settings.bridge)};
+  RuleTexts out{std::format(R"(ip saddr 127.0.0.0/8 oifname "{}" masquerade)", settings.bridge)};
   for (const auto family : kFamilies) {
     const auto& subnet = settings.subnet[family];
     if (subnet.empty()) continue;
     const auto* header = header_of(family);
-    out.push_back(fmt::format(R"({0} saddr {1} {0} daddr != {1} oifname != "{2}" masquerade)", header, subnet,
+    out.push_back(std::format(R"({0} saddr {1} {0} daddr != {1} oifname != "{2}" masquerade)", header, subnet,
                               settings.bridge));
     // Otherwise the answer would cross the bridge directly, and come from an address that was not asked.
-    out.push_back(fmt::format("{0} saddr {1} {0} daddr {1} ct status dnat masquerade", header, subnet));
+    out.push_back(std::format("{0} saddr {1} {0} daddr {1} ct status dnat masquerade", header, subnet));
   }
   return out;
 }
 
 RuleTexts forward_rules(const Settings& settings, ByFamily<bool> guarded) {
   RuleTexts out{
-      fmt::format("meta mark & {0:#x} != 0 meta mark set meta mark & {1:#x} accept", kAdmittedMark,
+      std::format("meta mark & {0:#x} != 0 meta mark set meta mark & {1:#x} accept", kAdmittedMark,
                   ~kAdmittedMark),
       "ct state established,related accept", "ct status dnat accept",
-      fmt::format(R"(iifname "{}" accept)", settings.bridge),
-      fmt::format(R"(oifname "{}" {})", settings.bridge, settings.direct_routing ? "accept" : "drop")};
+      std::format(R"(iifname "{}" accept)", settings.bridge),
+      std::format(R"(oifname "{}" {})", settings.bridge, settings.direct_routing ? "accept" : "drop")};
   for (const auto family : kFamilies)
-    if (guarded[family]) out.push_back(fmt::format("meta nfproto {} jump no_router", proto_of(family)));
+    if (guarded[family]) out.push_back(std::format("meta nfproto {} jump no_router", proto_of(family)));
   return out;
 }
 
@@ -118,7 +117,7 @@ RuleTexts closed_rules(const std::vector<Endpoint>& endpoints) {
     for (const auto family : kFamilies)
       if (const auto& address = endpoint.address[family]; endpoint.closed && !address.empty())
         for (const char* verdict : {"meta l4proto tcp reject with tcp reset", "drop"})
-          out.push_back(fmt::format("{0} daddr {1} {0} saddr != {1} ct direction original {2}",
+          out.push_back(std::format("{0} daddr {1} {0} saddr != {1} ct direction original {2}",
                                     header_of(family), address, verdict));
   return out;
 }
@@ -140,20 +139,20 @@ RuleTexts closed_host_rules(const Settings& settings, const std::vector<Endpoint
 }
 
 RuleTexts no_router_rules(const std::vector<Endpoint>& endpoints, bool in_cluster) {
-  RuleTexts out{fmt::format("iifgroup {} accept", kInterfaceGroup),
-                fmt::format("oifgroup {} accept", kInterfaceGroup),
+  RuleTexts out{std::format("iifgroup {} accept", kInterfaceGroup),
+                std::format("oifgroup {} accept", kInterfaceGroup),
                 // With br_netfilter, frames that only cross some bridge come here too.
                 R"(meta iifkind "bridge" fib daddr . iif oif exists accept)"};
   if (in_cluster)
     for (const char way : {'i', 'o'})
-      out.push_back(fmt::format("{}ifgroup {} accept", way, kClusterInterfaceGroup));
-  for (const auto name : kGuestBridges) out.push_back(fmt::format(R"(iifname "{}" accept)", name));
+      out.push_back(std::format("{}ifgroup {} accept", way, kClusterInterfaceGroup));
+  for (const auto name : kGuestBridges) out.push_back(std::format(R"(iifname "{}" accept)", name));
   for (const auto& endpoint : endpoints)
     for (const auto family : kFamilies) {
       const auto& address = endpoint.address[family];
       if (endpoint.needs_table() || address.empty()) continue;
-      out.push_back(fmt::format("{} saddr {} fib saddr . iif oif exists accept", header_of(family), address));
-      out.push_back(fmt::format("{} daddr {} accept", header_of(family), address));
+      out.push_back(std::format("{} saddr {} fib saddr . iif oif exists accept", header_of(family), address));
+      out.push_back(std::format("{} daddr {} accept", header_of(family), address));
     }
   out.emplace_back("drop");
   return out;
@@ -172,7 +171,7 @@ std::string element_changes(const std::string& table, const ClusterPart* before,
         if (const auto same = unless_in.find(element.first); same == unless_in.end() || *same != element)
           list += (list.empty() ? "" : ", ") + element.first +
                   (with_values && !element.second.empty() ? " : " + element.second : "");
-      if (!list.empty()) out += fmt::format("{} element inet {} {} {{ {} }}\n", verb, table, name, list);
+      if (!list.empty()) out += std::format("{} element inet {} {} {{ {} }}\n", verb, table, name, list);
     };
     add("delete", old, wanted, false);
     add("add", wanted, old, true);
@@ -197,13 +196,13 @@ bool overlap(const PortMapping& a, const PortMapping& b) {
 Table no_table(const Settings& settings) {
   Table out;
   for (const auto* name : {&settings.former_table, &settings.table})  // only what exists can be deleted
-    if (!name->empty()) out.script += fmt::format("add table inet {0}\ndelete table inet {0}\n", *name);
+    if (!name->empty()) out.script += std::format("add table inet {0}\ndelete table inet {0}\n", *name);
   return out;
 }
 
 std::string chain_text(std::string_view name, std::string_view hook, const std::vector<std::string>& rules) {
-  auto out = fmt::format("  chain {} {{\n", name);
-  if (!hook.empty()) out += fmt::format("    type {}; policy accept;\n", hook);
+  auto out = std::format("  chain {} {{\n", name);
+  if (!hook.empty()) out += std::format("    type {}; policy accept;\n", hook);
   for (const auto& rule : rules) out += "    " + rule + "\n";
   return out + "  }\n";
 }
@@ -222,13 +221,13 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
   if (cluster) chain("refuse_guests", "", refuse_guests_rules(endpoints));
   auto published = published_rules(settings, endpoints);
   if (cluster && cluster->site.port != 0)
-    published.insert(published.begin(), fmt::format("udp dport {} return", cluster->site.port));
+    published.insert(published.begin(), std::format("udp dport {} return", cluster->site.port));
   chain("published", "", published);
   chain("no_router", "", no_router_rules(endpoints, cluster != nullptr));
   // Ports on 127.0.0.1 need route_localnet on the bridge, which would open the node's loopback to tasks.
   chain("loopback", "filter hook prerouting priority -300",
-        {fmt::format(R"(iifname "{}" ip daddr 127.0.0.0/8 drop)", settings.bridge),
-         fmt::format(R"(iifname "{}" ip saddr 127.0.0.0/8 drop)", settings.bridge)});
+        {std::format(R"(iifname "{}" ip daddr 127.0.0.0/8 drop)", settings.bridge),
+         std::format(R"(iifname "{}" ip saddr 127.0.0.0/8 drop)", settings.bridge)});
   // The priorities put translation before that of iptables, and filtering after NOMAD-ADMIN.
   chain("prerouting", "nat hook prerouting priority -101",
         {"ip daddr 127.0.0.0/8 return", "ip6 daddr ::1 return", "jump published"});
@@ -241,12 +240,12 @@ Table table_of(const Settings& settings, const std::vector<Endpoint>& endpoints,
   // The copy lacks the last chain, because only one chain can take the mark of NOMAD-ADMIN.
   // A node without groups needs it too: its proxy's connections would lose their tracking entries.
   if (cluster && (cluster->has_groups || !cluster->site.device.empty()))
-    out.held_script = fmt::format(
+    out.held_script = std::format(
         "add table inet {0} {{ flags owner; }}\ndelete table inet {0}\ntable inet {0} {{\n  flags "
         "owner\n{1}}}\n",
         held_table(settings), body + cluster->held_text);
   chain("forward", "filter hook forward priority 5", forward_rules(settings, guarded));
-  out.script += fmt::format("table inet {} {{\n{}}}\n", settings.table, body);
+  out.script += std::format("table inet {} {{\n{}}}\n", settings.table, body);
   return out;
 }
 

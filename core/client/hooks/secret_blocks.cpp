@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/hooks/secret_blocks.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/client/env/env.h"
 #include "core/template/quote.h"
@@ -16,7 +16,7 @@ model::Template template_of(const model::SecretSource& secret) {
   const auto* items = !vault ? ".Items" : setting == "kv_v2" ? ".Data.data" : ".Data";
   model::Template out;
   out.data =
-      fmt::format(R"({{ "{}": {{{{ with {} {} }}}}{{{{ toJSON {} }}}}{{{{ else }}}}null{{{{ end }}}} }})",
+      std::format(R"({{ "{}": {{{{ with {} {} }}}}{{{{ toJSON {} }}}}{{{{ else }}}}null{{{{ end }}}} }})",
                   secret.name, vault ? "secret" : "nomadVar", tmpl::quoted_as_go(path), items);
   out.change_mode = model::ChangeMode::noop;
   return out;
@@ -48,7 +48,7 @@ Result<Env> secret_values(std::string_view rendered) {
                      " is empty, or config.engine does not match its secrets engine");
     for (const auto& [key, value] : items) {
       const auto text = from_json<std::string>(value.text);
-      out[fmt::format("{}{}.{}", kSecretPrefix, name, key)] = text.ok() ? *text : value.text;
+      out[std::format("{}{}.{}", kSecretPrefix, name, key)] = text.ok() ? *text : value.text;
     }
   }
   return out;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/hooks/templates.h"
 
-#include <fmt/format.h>
-
-#include <fmt/ranges.h>
 #include <algorithm>
+#include <format>
 
+#include "core/base/text/join.h"
 #include "core/model/alloc/proxy.h"
 #include "core/model/job/ingress.h"
 
@@ -235,9 +234,9 @@ void Templates::report_missing(const TaskId& id, Task& task) {
   std::vector<std::string> names(all.begin(), all.end());
   if (names.size() > kMissingShown) {
     names.resize(kMissingShown);
-    names.push_back(fmt::format("and {} more", all.size() - kMissingShown));
+    names.push_back(std::format("and {} more", all.size() - kMissingShown));
   }
-  report(id, task, model::EventCause::obstacle, fmt::format("Missing: {}", fmt::join(names, ", ")));
+  report(id, task, model::EventCause::obstacle, std::format("Missing: {}", join(names, ", ")));
 }
 
 // Only the first cause counts: a sealed Vault also makes secrets go missing, and a refusal fails the
@@ -260,8 +259,8 @@ void Templates::note_troubles(const TaskId& id) {
     const auto names = source_names(task.missing);
     missing = {
         .subject = names.front(),
-        .detail = fmt::format(
-            "a template needs {}, which {}; its file stays as it was", fmt::join(names, ", "),
+        .detail = std::format(
+            "a template needs {}, which {}; its file stays as it was", join(names, ", "),
             task.failure && task.failure->code == Errc::denied ? "the task may not read" : "does not exist")};
   } else if (task.failure) {
     failed = {.detail = "a template fails, and its file stays as it was: " + task.failure->detail};
@@ -315,7 +314,7 @@ void Templates::on_script_ended(const RunScript& run, const Result<ScriptExit>& 
     return context_.emit(run.task, kTemplateEvent, name + "was run");
   const auto cause = !exit.ok()        ? exit.error().detail
                      : exit->timed_out ? "the script timed out after " + format_duration(run.script.timeout)
-                                       : fmt::format("exit code {}", exit->code);
+                                       : std::format("exit code {}", exit->code);
   if (!run.script.fail_on_error) return context_.emit(run.task, kTemplateEvent, name + "failed: " + cause);
   context_.to_client.push_back(
       TaskUnhealthy{.task = run.task, .reason = name + "failed: " + cause, .for_good = true});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/host/program_trials.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/client/feature_table.h"
 
@@ -10,9 +10,9 @@ namespace core::client {
 Status ProgramTrial::judge(int exit_code, std::string_view output) const {
   if (exit_code == 0 && (accepts == nullptr || accepts(output))) return Unit{};
   const auto said = output.substr(0, output.find('\n'));
-  return Error{Errc::unsupported, fmt::format("{}, but {} {}", need, command.front(),
-                                              said.empty() ? fmt::format("ends with code {}", exit_code)
-                                                           : fmt::format("says: {}", said))};
+  return Error{Errc::unsupported, std::format("{}, but {} {}", need, command.front(),
+                                              said.empty() ? std::format("ends with code {}", exit_code)
+                                                           : std::format("says: {}", said))};
 }
 
 std::vector<ProgramTrial> program_trials(bool as_root) {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/client/services/services.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/text/url.h"
 #include "core/client/hooks/reaction.h"
@@ -113,7 +112,7 @@ void Services::reconcile(const AllocId& id, Alloc& alloc) {
     else if (settings_.consul_error.empty())
       for_consul.push_back(instance);
     else
-      report_error(id, {instance.task, fmt::format("Service {} is not registered in Consul: {}",
+      report_error(id, {instance.task, std::format("Service {} is not registered in Consul: {}",
                                                    quoted(instance.name), settings_.consul_error)});
   }
   checks_.set(alloc.state, native, for_consul, now_);
@@ -134,7 +133,7 @@ Instance Services::for_catalog(const AllocId& id, Alloc& alloc, Instance instanc
   alloc.checks_not_run += std::erase_if(instance.checks, [&](const Check& check) {
     if (check.as.type != model::CheckType::http || model::is_check_method(check.as.method)) return false;
     report_error(id,
-                 {instance.task, fmt::format("Check {} of service {} is not run: only Consul sends method {}",
+                 {instance.task, std::format("Check {} of service {} is not run: only Consul sends method {}",
                                              quoted(check.as.name), quoted(instance.name), check.as.method)});
     return true;
   });

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/alerts/alert_formats.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 
 #include "core/base/json_members.h"
 #include "core/base/limits/alerts.h"
+#include "core/base/text/join.h"
 #include "core/base/text/url.h"
 #include "core/base/text/utf8.h"
 
@@ -54,8 +53,8 @@ std::string_view lead_of(const Message& message, const Alert& alert) {
 std::string title_of(const Message& message) {
   const auto& first = message.alerts.front();
   const auto more = message.alerts.size() - 1;
-  return fmt::format("{}{}{}", lead_of(message, first), first.summary,
-                     more == 0 ? "" : fmt::format(", and {} more", more));
+  return std::format("{}{}{}", lead_of(message, first), first.summary,
+                     more == 0 ? "" : std::format(", and {} more", more));
 }
 
 std::string link_of(const std::string& pages, std::span<const Alert> alerts) {
@@ -88,7 +87,7 @@ std::string text_of(const Message& message, AlertFormat format, const Sender& se
       out += lines;
     }
   }
-  if (count < message.alerts.size()) out += fmt::format("and {} more\n", message.alerts.size() - count);
+  if (count < message.alerts.size()) out += std::format("and {} more\n", message.alerts.size() - count);
   out.pop_back();
   return out;
 }
@@ -113,7 +112,7 @@ void write_for_alertmanager(json::Writer& w, const Alert& alert, const Message& 
   if (alert.cause != CauseKind::none) {
     labels["severity"] = to_word(alert.severity);
     if (alert.kind != AlertKind::job) labels["cause"] = to_word(alert.cause);
-    if (!alert.groups.empty()) labels["groups"] = fmt::format("{}", fmt::join(alert.groups, ","));
+    if (!alert.groups.empty()) labels["groups"] = join(alert.groups, ",");
     if (alert.problem.starts_with("route/")) labels["problem"] = alert.problem;
     if (!sender.label.empty()) labels["cluster"] = sender.label;
   }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/alerts/alerter.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <iterator>
 
 #include "core/base/id.h"
 #include "core/base/limits.h"
+#include "core/base/text/join.h"
 #include "core/sched/rules/text.h"
 
 namespace core::server::alert {
@@ -47,7 +46,7 @@ std::map<std::string, Alert*> by_problem(std::vector<Alert>& open) {
 void add_earlier_groups(Alert& alert, const Alert& before) {
   std::vector<std::string> fresh;
   std::ranges::set_difference(alert.groups, before.groups, std::back_inserter(fresh));
-  if (!fresh.empty()) alert.summary += fmt::format("; now down: {}", fmt::join(fresh, ", "));
+  if (!fresh.empty()) alert.summary += std::format("; now down: {}", join(fresh, ", "));
   alert.groups.clear();
   std::ranges::merge(before.groups, fresh, std::back_inserter(alert.groups));
 }

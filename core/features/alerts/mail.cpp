@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/alerts/mail.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <format>
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
 #include "core/base/text/integer.h"
+#include "core/base/text/join.h"
 #include "core/base/text/utf8.h"
 
 namespace core::health {
@@ -30,7 +30,7 @@ std::string subject_header(std::string_view raw) {
       end += utf8::character_size(text, end);
     words.push_back("=?UTF-8?B?" + to_base64(std::string_view(text).substr(begin, end - begin)) + "?=");
   }
-  return fmt::format("{}", fmt::join(words, "\r\n "));
+  return join(words, "\r\n ");
 }
 
 std::string quoted_printable(std::string_view text) {
@@ -40,7 +40,7 @@ std::string quoted_printable(std::string_view text) {
     for (std::size_t i = 0; i < line.size(); ++i) {
       const char c = line[i];
       const bool plain = is_printable(c) && c != '=' && (c != ' ' || i + 1 < line.size());
-      const auto piece = plain ? std::string(1, c) : fmt::format("={:02X}", static_cast<unsigned char>(c));
+      const auto piece = plain ? std::string(1, c) : std::format("={:02X}", static_cast<unsigned char>(c));
       if (width + piece.size() >= kMailLineWidth) {
         out += "=\r\n";
         width = 0;
@@ -59,7 +59,7 @@ std::string date_header(WallTime now) {
   const auto time = format_rfc3339(now);
   const auto day = static_cast<std::size_t>((now - WallTime{}) / 24h) % 7;
   const auto month = parse_integer<std::size_t>(time.substr(5, 2)).value_or(1) - 1;
-  return fmt::format("{}, {} {} {} {} +0000", kDays.substr(3 * day, 3), time.substr(8, 2),
+  return std::format("{}, {} {} {} {} +0000", kDays.substr(3 * day, 3), time.substr(8, 2),
                      kMonths.substr(3 * month, 3), time.substr(0, 4), time.substr(11, 8));
 }
 
@@ -82,11 +82,11 @@ bool is_mail_address(std::string_view text) {
 
 std::string mail_of(const Post& post, const std::string& from, const std::vector<std::string>& to,
                     WallTime now) {
-  return fmt::format(
+  return std::format(
       "Date: {}\r\nFrom: {}\r\nTo: {}\r\nSubject: {}\r\nMessage-ID: <{}{}>\r\n"
       "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
       "Content-Transfer-Encoding: quoted-printable\r\n\r\n{}",
-      date_header(now), from, fmt::join(to, ",\r\n "), subject_header(post.subject), post.message,
+      date_header(now), from, join(to, ",\r\n "), subject_header(post.subject), post.message,
       from.substr(from.find('@')), quoted_printable(post.body));
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The remedies for a project's problems, in the terms of its Compose file and of `nomad compose`.
-#include <fmt/format.h>
 
+#include <format>
 #include <ranges>
 
 #include "core/base/limits.h"
@@ -16,7 +16,7 @@ namespace core {
 namespace {
 
 std::string compose_command(const char* verb, const model::Job& job, const std::string& service) {
-  return fmt::format(
+  return std::format(
       "nomad compose {} {}-p {}{}", verb, job.ns == "default" ? "" : "-namespace " + job.ns + " ",
       health::as_shell_word(job.id.text), service.empty() ? "" : " " + health::as_shell_word(service));
 }
@@ -81,7 +81,7 @@ std::string compose_remedy(const model::Job& job, const health::Cause& cause) {
   if (!is_compose_project(job)) return {};
   const auto stopped = model::stopped_groups(job);
   if (stopped.empty() || !health::is_failure_of_task(cause.kind)) return service_remedy(job, cause);
-  return fmt::format("If it needs the stopped service {}, start that: `{}`. {}", stopped.front(),
+  return std::format("If it needs the stopped service {}, start that: `{}`. {}", stopped.front(),
                      compose_command("start", job, stopped.front()), service_remedy(job, cause));
 }
 
@@ -90,7 +90,7 @@ void add_stopped_services(const model::StateView&, const model::Job& job, WallTi
   if (!is_compose_project(job) || job.stop) return;
   for (const auto& service : model::stopped_groups(job) | std::views::take(limits::kHealthCausesMax))
     leads.push_back(
-        {health::LeadKind::dependency, fmt::format("service {} is stopped; to start it: {}", service,
+        {health::LeadKind::dependency, std::format("service {} is stopped; to start it: {}", service,
                                                    compose_command("start", job, service))});
 }
 
@@ -98,7 +98,7 @@ std::string compose_placement_remedy(const model::StateView& view, const model::
                                      const std::vector<const model::TaskGroup*>& unplaced) {
   const auto port = is_compose_project(job) ? health::port_of_ingress(view, job, unplaced) : 0;
   if (port == 0) return {};
-  return fmt::format(
+  return std::format(
       "The ingress has port {} on its nodes. Remove it from the service's ports, give the service x-ingress "
       "instead, and run `nomad compose up`.",
       port);

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/git/confirmation.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
+#include "core/base/text/join.h"
 #include "core/features/compose/decisions/checkouts.h"
 #include "core/features/compose/job/images.h"
 #include "core/features/compose/job/volume_transfer.h"
@@ -72,7 +71,7 @@ std::vector<std::string> changed_services(const model::Job& registered, const mo
       add_changed_settings(task, names);
       add_changed_attachments(task, names);
       if (old_images[task.name].name != new_images[task.name].name) names.insert("image");
-      if (!names.empty()) out.push_back(fmt::format("{} changes in: {}", task.name, fmt::join(names, ", ")));
+      if (!names.empty()) out.push_back(std::format("{} changes in: {}", task.name, join(names, ", ")));
     }
   return out;
 }
@@ -102,33 +101,33 @@ Status check_confirmed(const Order& order, const RunInputs& inputs, const model:
   if (order.preview || order.confirmed) return ok_status();
   std::string text;
   if (const auto left = compose::abandoned_volumes(registered, next); !left.empty())
-    text += fmt::format(
+    text += std::format(
         "The commit would leave data behind:\n  {}\nTo keep the data, push a commit that mounts the volume "
         "as "
         "before. A renamed volume can keep its data with the key `name`.\n",
-        fmt::join(left, "\n  "));
+        join(left, "\n  "));
   if (compose::deployed_commit(registered).empty()) {
     auto changes = changed_services(registered, next, diff);
     changes.insert(changes.end(), inputs.unset_build_values.begin(), inputs.unset_build_values.end());
     // `import` would replace the stored values, with those of whichever folder it is typed in.
-    const auto* store =
+    const auto env = std::format("nomad compose env -namespace {} -p {}", order.ns, order.source);
+    const auto store =
         inputs.has_stored_values
-            ? "The run takes the stored values. To store one that is missing: nomad compose env -namespace "
-              "{} -p {} set NAME"
-            : "To keep its values, run in its folder: nomad compose env -namespace {} -p {} import .env";
+            ? std::format("The run takes the stored values. To store one that is missing: {} set NAME", env)
+            : std::format("To keep its values, run in its folder: {} import .env", env);
     if (const auto file = other_file(registered, next); !file.empty())
       changes.insert(changes.begin(), "its file " + file + " is not read");
     if (!changes.empty())
-      text += fmt::format(
+      text += std::format(
           "The project was deployed by hand, and the commit would change more than its builds:\n  {0}\n{1}\n"
           "To keep its Compose files, name each with -file of `nomad git follow`.\n"
           "Then run: nomad git deploy {2}\n",
-          fmt::join(changes, "\n  "), fmt::format(fmt::runtime(store), order.ns, order.source), order.source);
+          join(changes, "\n  "), store, order.source);
   }
   if (text.empty()) return ok_status();
   return Error{
       Errc::conflict,
-      fmt::format("{}Nothing was changed. Only if all of that is meant, run: nomad git deploy {} -confirm {}",
+      std::format("{}Nothing was changed. Only if all of that is meant, run: nomad git deploy {} -confirm {}",
                   text, order.source, order.commit.id.substr(0, kShortCommitDigits))};
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // The remedies for the problems of a repository's jobs, which name the commit.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "core/features/git/jobs.h"
 #include "core/features/git/model/order.h"
@@ -24,7 +25,7 @@ std::string git_remedy(const model::Job& job, const health::Cause& cause) {
   const auto arguments = order->source + (order->preview ? " -branch " + order->preview->label : "");
   auto commit = git::describe(order->commit);
   std::erase(commit, '`');
-  return fmt::format(
+  return std::format(
       "The commit {} was not deployed. Push a fix, or repeat it with `nomad git deploy {}`. Its log: "
       "nomad git logs {}",
       quoted(commit), arguments, arguments);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/git/jobs.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/compose/stored_env.h"
 #include "core/features/git/model/names.h"
@@ -58,16 +58,16 @@ void close_metadata_service(model::Job& job) {
 }
 
 std::string variables_rule(std::string_view path, std::string_view capabilities) {
-  return fmt::format("  variables {{\n    path {} {{ capabilities = [{}] }}\n  }}\n", quoted(path),
+  return std::format("  variables {{\n    path {} {{ capabilities = [{}] }}\n  }}\n", quoted(path),
                      capabilities);
 }
 
 std::string namespace_rule(std::string_view ns, std::string_view capabilities, std::string_view variables) {
-  return fmt::format("namespace {} {{\n  capabilities = [{}]\n{}}}\n", quoted(ns), capabilities, variables);
+  return std::format("namespace {} {{\n  capabilities = [{}]\n{}}}\n", quoted(ns), capabilities, variables);
 }
 
 std::string volume_rule(std::string_view pattern, std::string_view policy) {
-  return fmt::format("host_volume {} {{ policy = {} }}\n", quoted(pattern), quoted(policy));
+  return std::format("host_volume {} {{ policy = {} }}\n", quoted(pattern), quoted(policy));
 }
 
 std::string login_rule(const Source& source) {

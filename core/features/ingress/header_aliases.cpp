@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/header_aliases.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include <format>
 #include <optional>
 #include <utility>
 
 #include "core/base/limits/ingress.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 
 namespace core::ingress {
 namespace {
@@ -67,7 +66,7 @@ std::optional<std::string> widened_class(std::string_view members) {
     else if (is_mark(rest[0]) && rest[0] != '_' && rest[0] != '.')
       return std::nullopt;
   }
-  return fmt::format("(?i:[{}]{}{})", members, has_dash ? "|" : "", has_dash ? kAnyMarkButDash : "");
+  return std::format("(?i:[{}]{}{})", members, has_dash ? "|" : "", has_dash ? kAnyMarkButDash : "");
 }
 
 // A pattern for the aliases of the names that `pattern` matches. Unset if `pattern` uses unsupported syntax.
@@ -125,7 +124,7 @@ void add_login_pattern(const Options& middleware, Aliases& out) {
     patterns.push_back(widened.value_or(kAnyMarkButDash));
     patterns.push_back(own->second.values.front());  // last, since it may set flags
   }
-  out.login_pattern = fmt::format("{}", fmt::join(patterns, "|"));
+  out.login_pattern = join(patterns, "|");
 }
 
 }  // namespace

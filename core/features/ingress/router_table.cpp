@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/router_table.h"
 #include "core/base/text/ascii.h"
-
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include "core/base/text/join.h"
 
 #include <algorithm>
+#include <format>
 
 namespace core::ingress {
 namespace {
@@ -53,11 +52,11 @@ std::string disguised_paths(std::string_view path) {
   for (const char c : path) {
     const auto letter = ascii::lower(c);
     const bool plain = (letter >= 'a' && letter <= 'z') || c == '/' || (c & 0x80) != 0;
-    const auto text = plain ? std::string(1, c) : fmt::format("\\x{:02x}", c);
+    const auto text = plain ? std::string(1, c) : std::format("\\x{:02x}", c);
     exact += text;
     loose += c == '/' ? "((;[^/]*)?" + slash + ")+" : text;
   }
-  return fmt::format("{} || (PathRegexp(`(?i)^{}{}`) && !PathRegexp(`^{}(/|$)`))", out, loose, end, exact);
+  return std::format("{} || (PathRegexp(`(?i)^{}{}`) && !PathRegexp(`^{}(/|$)`))", out, loose, end, exact);
 }
 
 }  // namespace
@@ -87,8 +86,8 @@ std::vector<std::string> write_routers(ConfigTree& tree, const TableRow& row,
     auto middlewares = row.middlewares;
     std::ranges::replace(middlewares, row.allow_list, row.allow_list + kFrontedEnding);
     write("fronted",
-          fmt::format("({}) && (ClientIP(`{}`))", rule, fmt::join(settings.trusted, "`) || ClientIP(`")),
-          rank + 1, row.service, middlewares);
+          std::format("({}) && (ClientIP(`{}`))", rule, join(settings.trusted, "`) || ClientIP(`")), rank + 1,
+          row.service, middlewares);
   };
   const auto rule = rule_beside_guards(row, all);
   write_on((row.secure ? "secure" : "plain") + row.name, row.secure, rule, rank_of(row));

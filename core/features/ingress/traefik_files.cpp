@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/traefik_files.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <format>
 
+#include "core/base/text/join.h"
 #include "core/features/ingress/header_aliases.h"
 #include "core/features/ingress/router_table.h"
 #include "core/usage/traffic.h"
@@ -32,20 +32,20 @@ constexpr std::array kLoggedFields{"ClientHost",       "RequestMethod",         
 std::string static_config(const ProxySettings& settings, const std::map<std::string, std::int64_t>& ports) {
   std::string out = kTraefikSettings;
   for (const auto& [name, port] : ports) {
-    out += fmt::format(
+    out += std::format(
         "  {}:\n    address: ':{}'\n    transport: {{ respondingTimeouts: {{ readTimeout: {} }} }}\n", name,
         port, format_duration(settings.read_timeout));
     // Not for TCP ports: Traefik would wait for a PROXY header even if the protocol's server speaks first.
     for (const auto& [key, ranges] :
          {std::pair{"forwardedHeaders", settings.trusted}, {"proxyProtocol", settings.proxy_protocol}})
       if (!ranges.empty() && name != "tcp")
-        out += fmt::format("    {}: {{ trustedIPs: {} }}\n", key, to_json(ranges));
+        out += std::format("    {}: {{ trustedIPs: {} }}\n", key, to_json(ranges));
   }
   return out;
 }
 
 std::string observing_config(const ProxySettings& settings) {
-  auto out = fmt::format(R"(  {0}:
+  auto out = std::format(R"(  {0}:
     address: '127.0.0.1:{{{{ env "NOMAD_PORT_{0}" }}}}'
 api: {{ dashboard: false }}
 ping: {{ manualRouting: true }}
@@ -57,10 +57,10 @@ metrics:
     addRoutersLabels: true
     buckets: [{1}]
 )",
-                         kMetricsPort, fmt::join(usage::kLatencyBounds, ", "));
+                         kMetricsPort, join(usage::kLatencyBounds, ", "));
   if (settings.access_log == AccessLog::off) return out;
   out += "accessLog:\n  format: json\n  bufferingSize: 256\n  fields:\n    defaultMode: drop\n    names:\n";
-  for (const char* field : kLoggedFields) out += fmt::format("      {}: keep\n", field);
+  for (const char* field : kLoggedFields) out += std::format("      {}: keep\n", field);
   // Content-Length shows that an answer has broken off, and ClientPort that redirects run in a loop.
   return out + (settings.access_log == AccessLog::queries
                     ? "      RequestPath: keep\n    headers: { names: { Content-Length: keep } }\n"
@@ -80,7 +80,7 @@ std::string own_routes() {
     if (entry == "websecure") tree.switch_on(key + ".tls");
   };
   for (const char* entry : {"web", "websecure"})
-    add(entry, fmt::format("Path(`{}`)", kHealthPath), "ping@internal");
+    add(entry, std::format("Path(`{}`)", kHealthPath), "ping@internal");
   add(kMetricsPort, "Path(`/api/http/routers`)", "api@internal");
   return tree.text();
 }

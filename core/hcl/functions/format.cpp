@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // format() and formatlist(), with the verbs of Go's fmt that HCL supports.
-#include <fmt/format.h>
 #include <algorithm>
 #include <cstdio>
+#include <format>
 
 #include "core/base/json.h"
 #include "core/base/limits.h"
@@ -52,7 +52,7 @@ std::string shortest(Number n) {
   if (exponent >= -4 && exponent < 6) return plain;
   digits = digits.substr(first, digits.find_last_not_of('0') + 1 - first);
   if (digits.size() > 1) digits.insert(1, ".");
-  return fmt::format("{}{}e{:+03}", plain.substr(0, sign), digits, exponent);
+  return std::format("{}{}e{:+03}", plain.substr(0, sign), digits, exponent);
 }
 
 Result<std::string> number(const Verb& verb, const Value& value) {

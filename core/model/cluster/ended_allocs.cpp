@@ -232,7 +232,6 @@ EndedEntry EndedAllocs::entry_of(const Allocation& alloc) {
                  .modify_index = alloc.modify_index,
                  .alloc_modify_index = alloc.alloc_modify_index,
                  .create_time = alloc.create_time};
-  // gcc 12 refuses these bit-fields in the list.
   out.desired_status = alloc.desired_status;
   out.client_status = alloc.client_status;
   return out;

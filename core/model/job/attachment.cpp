@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/job/attachment.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/limits/attachments.h"
@@ -21,7 +20,7 @@ Status check_attached_value(const Attachment& files) {
     return invalid("it has a zero byte, so its `attach` block needs a destination");
   if (value.data.size() > limits::kAttachedVariableBytesMax)
     return Error{Errc::too_large,
-                 fmt::format("a variable may have at most {} bytes", limits::kAttachedVariableBytesMax)};
+                 std::format("a variable may have at most {} bytes", limits::kAttachedVariableBytesMax)};
   return ok_status();
 }
 
@@ -66,7 +65,7 @@ Status check_attached_files(const Attachment& files) {
   for (const auto& file : files) {
     const std::string_view path = file.path;
     if (path.size() > limits::kAttachedPathBytesMax)
-      return invalid(fmt::format("a path is longer than {} bytes", limits::kAttachedPathBytesMax));
+      return invalid(std::format("a path is longer than {} bytes", limits::kAttachedPathBytesMax));
     const auto slash = path.rfind('/');
     const auto name = path.substr(slash + 1), above = path.substr(0, slash == path.npos ? 0 : slash);
     const bool plain =
@@ -99,13 +98,13 @@ Status check_attachments(const Job& job, const AttachmentContents& contents) {
     (used->second ? values : count) += files.size();
     if (values > limits::kAttachedValuesMax)
       return Error{Errc::too_large,
-                   fmt::format("{}: a job may have {} attached values", where, limits::kAttachedValuesMax)};
+                   std::format("{}: a job may have {} attached values", where, limits::kAttachedValuesMax)};
     bytes += name.size();
     for (const auto& file : files) bytes += file.path.size() + file.data.size();
     if (bytes > limits::kAttachedBytesMax || count > limits::kAttachedFilesMax)
       return Error{
           Errc::too_large,
-          fmt::format("{}: the attachments of a job may have {} MiB and {} files together, except for "
+          std::format("{}: the attachments of a job may have {} MiB and {} files together, except for "
                       "files and folders that tasks only mount",
                       where, limits::kAttachedBytesMax / limits::kMiB, limits::kAttachedFilesMax)};
   }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/job/large_attachment.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <bit>
+#include <format>
 
 #include "core/base/binary.h"
 #include "core/base/digests/digest.h"
@@ -135,7 +134,7 @@ Status LargeTotal::add(const ListedFile& file) {
   if (++files_ <= limits::kLargeFilesMax && bytes_ <= limits::kLargeBytesMax &&
       names_ <= limits::kLargeNamesBytesMax)
     return ok_status();
-  return Error{Errc::too_large, fmt::format("it has more than {} GiB, {} files or {} MiB of paths",
+  return Error{Errc::too_large, std::format("it has more than {} GiB, {} files or {} MiB of paths",
                                             limits::kLargeBytesMax >> 30U, limits::kLargeFilesMax,
                                             limits::kLargeNamesBytesMax >> 20U)};
 }

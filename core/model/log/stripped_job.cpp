@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/log/stripped_job.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/model/job/properties.h"
 #include "core/model/log/level_walk.h"
@@ -47,13 +46,13 @@ Status check_not_stripped(const Job& stored, const Job& sent, const JobSender& s
   if (const auto* service = removable < kLevel5 ? service_losing_volumes(stored, sent) : nullptr)
     return Error{
         Errc::rejected,
-        fmt::format("service {} of project {} would lose its container, its pinned image and the volumes of "
+        std::format("service {} of project {} would lose its container, its pinned image and the volumes of "
                     "that image, which need release 0.5: upgrade the nomad command",
                     core::quoted(service->name), core::quoted(stored.id.text))};
   const auto newest = newest_member(stored);
   if (newest.level <= removable || newest.level <= newest_member(sent).level) return Unit{};
   return Error{Errc::rejected,
-               fmt::format("job {} would lose its field {}, which needs release {}: upgrade the nomad "
+               std::format("job {} would lose its field {}, which needs release {}: upgrade the nomad "
                            "command and the agent that it asks",
                            core::quoted(stored.id.text), newest.feature, release_of(newest.level))};
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/names/job_rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/limits/cluster_names.h"
@@ -32,7 +31,7 @@ void refuse_cluster_keys(const NetworkResource& network, Faults& faults) {
 
 void check_allow_blocks(const std::vector<Allow>& blocks, Faults& faults) {
   if (blocks.size() > limits::kAllowBlocksMax)
-    return faults.add(fmt::format("a network can have at most {} allow blocks", limits::kAllowBlocksMax));
+    return faults.add(std::format("a network can have at most {} allow blocks", limits::kAllowBlocksMax));
   for (const auto& allow : blocks) {
     if (allow == Allow{}) faults.add("an allow block needs one of namespace, job, group and ports");
     if (allow.ns == "*" && !(allow.job.empty() && allow.group.empty()))
@@ -44,25 +43,25 @@ void check_allow_blocks(const std::vector<Allow>& blocks, Faults& faults) {
           name->find("${") != std::string::npos)
         faults.add("allow: " + quoted(*name) + " must be a plain name; only namespace can be \"*\"");
     if (allow.ports.size() > limits::kAllowPortsMax)
-      faults.add(fmt::format("an allow block can have at most {} ports", limits::kAllowPortsMax));
+      faults.add(std::format("an allow block can have at most {} ports", limits::kAllowPortsMax));
     for (const auto port : allow.ports)
       if (port < 1 || port > kPortMax)
-        faults.add(fmt::format("allow: port {} is not between 1 and {}", port, kPortMax));
+        faults.add(std::format("allow: port {} is not between 1 and {}", port, kPortMax));
   }
 }
 
 void check_segments(const std::vector<Segment>& segments, Faults& faults) {
   if (segments.size() > limits::kSegmentsMax)
-    return faults.add(fmt::format("a network can have at most {} segments", limits::kSegmentsMax));
+    return faults.add(std::format("a network can have at most {} segments", limits::kSegmentsMax));
   std::set<std::pair<std::string, bool>> seen;
   for (const auto& segment : segments) {
     if (segment.name.empty() || segment.name.size() > limits::kAliasBytesMax)
-      faults.add(fmt::format("the name of a segment must have 1 to {} bytes", limits::kAliasBytesMax));
+      faults.add(std::format("the name of a segment must have 1 to {} bytes", limits::kAliasBytesMax));
     if (!seen.emplace(segment.name, segment.shared).second)
       faults.add("segment " + quoted(segment.name) + " is named twice");
     if (segment.aliases.size() > limits::kAliasesMax)
       faults.add(
-          fmt::format("segment {} can have at most {} aliases", quoted(segment.name), limits::kAliasesMax));
+          std::format("segment {} can have at most {} aliases", quoted(segment.name), limits::kAliasesMax));
     for (const auto& alias : segment.aliases)
       if (!is_cluster_name(alias))
         faults.add("the alias " + quoted(alias) + " of segment " + quoted(segment.name) +

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/node/disk_report.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/base/text/integer.h"
 #include "core/base/text/keyword.h"
@@ -37,7 +37,7 @@ bool DiskReport::put_into(Node& node) const {
   if (is_forecast) all[kDiskForecastAttribute] = "true";
   if (consumer)
     all[kDiskConsumerAttribute] =
-        fmt::format("{}:{}:{}", to_word(consumer->kind), consumer->task, consumer->name);
+        std::format("{}:{}:{}", to_word(consumer->kind), consumer->task, consumer->name);
   node.attributes = StringMap(all);
   return true;
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/cluster/backups.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 namespace core::server {
 namespace {
@@ -33,7 +32,7 @@ std::string backup_prefix(std::string_view cluster_id) {
 std::string backup_name(std::string_view cluster_id, WallTime at) {
   auto second = format_rfc3339({at.ns - at.ns % std::nano::den});
   std::erase_if(second, [](char c) { return c == '-' || c == ':' || c == 'Z'; });
-  return fmt::format("{}{}.{:03}Z.snap", backup_prefix(cluster_id), second,
+  return std::format("{}{}.{:03}Z.snap", backup_prefix(cluster_id), second,
                      at.ns % std::nano::den / 1'000'000);
 }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/cluster/diagnosis.h"
 
-#include <fmt/format.h>
-
-#include <fmt/ranges.h>
 #include <algorithm>
+#include <format>
 #include <map>
+
+#include "core/base/text/join.h"
 
 namespace core::server {
 namespace {
@@ -25,7 +25,7 @@ void examine_disk(const AgentFacts& facts, Findings& out) {
   // A large disk is not short of space at 90 %.
   if (facts.disk_bytes == 0 || free >= std::min(facts.disk_bytes / 10, 20 * 1024 * kDiskMiB)) return;
   out.push_back({"disk", free < 256 * kDiskMiB ? Verdict::failure : Verdict::warning,
-                 fmt::format("{}: {} has {} of {} MiB free", facts.name, facts.directory, free / kDiskMiB,
+                 std::format("{}: {} has {} of {} MiB free", facts.name, facts.directory, free / kDiskMiB,
                              facts.disk_bytes / kDiskMiB),
                  "Free space there; `nomad system gc` deletes what finished jobs have left."});
 }
@@ -35,7 +35,7 @@ void examine_certificate(const AgentFacts& facts, Findings& out) {
   const auto left = end - facts.time.at, life = end - facts.certificate_issued.at;
   if (!end.set() || left > (facts.renews ? life / 3 : kCertificateNotice)) return;
   out.push_back({"certificates", left < life / 50 ? Verdict::failure : Verdict::warning,
-                 fmt::format("{}: its certificate expires at {}", facts.name, format_rfc3339(end)),
+                 std::format("{}: its certificate expires at {}", facts.name, format_rfc3339(end)),
                  facts.renews ? "It should have been renewed: the agent's log says why it was not."
                               : "Replace tls.cert_file, and reload the agent."});
 }
@@ -46,7 +46,7 @@ void examine_clocks(const ClusterFacts& cluster, Findings& out) {
     const auto skew = std::max(ahead, behind);
     if (skew < kSkewNoticed) continue;
     out.push_back({"clocks", skew < kSkewHarmful ? Verdict::warning : Verdict::failure,
-                   fmt::format("{}: its clock is {} {} this machine's", facts.name, in_seconds(skew),
+                   std::format("{}: its clock is {} {} this machine's", facts.name, in_seconds(skew),
                                skew == ahead ? "ahead of" : "behind"),
                    "Run a time service on all machines: timedatectl set-ntp true"});
   }
@@ -58,9 +58,8 @@ void examine_releases(const ClusterFacts& cluster, Findings& out) {
   if (names.size() < 2) return;
   std::vector<std::string> parts;
   for (const auto& [release, agents] : names)
-    parts.push_back(fmt::format("{} on {}", release, fmt::join(agents, ", ")));
-  out.push_back({"releases", Verdict::warning, fmt::format("{}", fmt::join(parts, "; ")),
-                 "Finish the upgrade, servers first."});
+    parts.push_back(std::format("{} on {}", release, join(agents, ", ")));
+  out.push_back({"releases", Verdict::warning, join(parts, "; "), "Finish the upgrade, servers first."});
 }
 
 bool is_listed(const ClusterFacts& cluster, health::CauseKind cause, const std::string& machine) {
@@ -73,7 +72,7 @@ void examine_members(const ClusterFacts& cluster, Findings& out) {
   if (cluster.voters != 0 && cluster.voters % 2 == 0 &&
       !is_listed(cluster, health::CauseKind::no_failure_tolerance, "servers"))
     out.push_back({"servers", Verdict::warning,
-                   fmt::format("{} servers vote, and survive no more failures than {} would", cluster.voters,
+                   std::format("{} servers vote, and survive no more failures than {} would", cluster.voters,
                                cluster.voters - 1),
                    "Add one: nomad cluster ticket -server"});
   for (const auto& name : cluster.unhealthy_servers)
@@ -81,7 +80,7 @@ void examine_members(const ClusterFacts& cluster, Findings& out) {
                    "Start its agent, or take it out: nomad cluster remove " + name});
   if (!cluster.down_nodes.empty())
     out.push_back({"nodes", Verdict::warning,
-                   fmt::format("no heartbeats from {}", fmt::join(cluster.down_nodes, ", ")),
+                   std::format("no heartbeats from {}", join(cluster.down_nodes, ", ")),
                    "Start their agents, or take them out: nomad cluster remove <name>"});
 }
 
@@ -130,7 +129,7 @@ Finding examine_backup(const BackupStatus& backup, WallTime now) {
     return {"backup", Verdict::warning, "backups lack the keys of variables",
             "Make a key that seals them into each backup: nomad cluster recovery-key"};
   return {"backup", Verdict::ok,
-          fmt::format("{} old: {}{}", age, backup.where.starts_with('/') ? backup.server + ":" : "",
+          std::format("{} old: {}{}", age, backup.where.starts_with('/') ? backup.server + ":" : "",
                       backup.where)};
 }
 
@@ -144,7 +143,7 @@ Findings examine_machine(const AgentFacts& facts) {
   if (!facts.packages.empty())
     out.push_back({"packages", Verdict::warning,
                    here + "containers, bridge networks or Git artifacts need programs that are missing",
-                   fmt::format("apt install {}", fmt::join(facts.packages, " "))});
+                   std::format("apt install {}", join(facts.packages, " "))});
   for (const auto& fault : facts.unusable)
     out.push_back({"packages", Verdict::warning, here + fault,
                    "Install a version that works; one in /usr/local/bin comes first."});
@@ -194,7 +193,7 @@ Findings examine_cluster(const ClusterFacts& given) {
       out.push_back({check, Verdict::ok, std::move(text)});
   };
   if (cluster.voters != 0)
-    passes("servers", fmt::format("{} voting; {} may fail", cluster.voters, (cluster.voters - 1) / 2));
+    passes("servers", std::format("{} voting; {} may fail", cluster.voters, (cluster.voters - 1) / 2));
   if (std::ranges::any_of(cluster.agents, [](const AskedAgent& agent) { return agent.facts.client; })) {
     passes("cgroups", "tasks get their limits");
     passes("packages", "nftables and git work");

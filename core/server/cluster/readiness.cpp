@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/cluster/readiness.h"
 
-#include <fmt/format.h>
-
-#include <fmt/ranges.h>
+#include <format>
 #include <set>
+
+#include "core/base/text/join.h"
 
 namespace core::server {
 namespace {
@@ -31,12 +31,11 @@ void examine_volume_protection(const std::vector<VolumeProtection>& volumes, std
     if (volume.backup_place.starts_with('/')) local.insert(volume.ns + "/" + volume.name);
   }
   if (!unsaved.empty())
-    out.push_back({"volume-backups", Verdict::warning,
-                   fmt::format("no backups of {}", fmt::join(unsaved, ", ")),
+    out.push_back({"volume-backups", Verdict::warning, std::format("no backups of {}", join(unsaved, ", ")),
                    "Give each volume with data a backup block, or x-backup in a Compose file."});
   if (!local.empty())
     out.push_back({"volume-backups", Verdict::warning,
-                   fmt::format("the backups of {} are in a directory of their node", fmt::join(local, ", ")),
+                   std::format("the backups of {} are in a directory of their node", join(local, ", ")),
                    "Send them to S3, unless that directory is on another machine."});
   if (unsaved.empty() && local.empty())
     out.push_back({"volume-backups", Verdict::ok,

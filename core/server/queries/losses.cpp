@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/queries/losses.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 
+#include "core/base/text/join.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/dynamic_host_volume.h"
 #include "core/server/feature_table.h"
@@ -42,18 +41,17 @@ void add_configured_volumes(const model::StateView& view, const model::Node& nod
 
 std::string JobLoss::text() const {
   auto out = "job " + with_namespace(job.ns, job.id.text);
-  if (!urls.empty()) out += fmt::format(" ({})", fmt::join(urls, ", "));
-  if (!stopped.empty())
-    out += fmt::format(" loses {}, which no other node can run", fmt::join(stopped, ", "));
+  if (!urls.empty()) out += std::format(" ({})", join(urls, ", "));
+  if (!stopped.empty()) out += std::format(" loses {}, which no other node can run", join(stopped, ", "));
   if (!interrupted.empty())
-    out += fmt::format("{} lacks {} until another node takes over", stopped.empty() ? "" : ", and",
-                       fmt::join(interrupted, ", "));
+    out += std::format("{} lacks {} until another node takes over", stopped.empty() ? "" : ", and",
+                       join(interrupted, ", "));
   const auto* also = stopped.empty() && interrupted.empty() ? "" : ", and";
   if (!fenced.empty())
-    out += fmt::format("{} loses {}, since neither a standby nor the servers would renew its lease", also,
-                       fmt::join(fenced, ", "));
+    out += std::format("{} loses {}, since neither a standby nor the servers would renew its lease", also,
+                       join(fenced, ", "));
   if (mixes_moments)
-    out += fmt::format("{} gets its volumes back from different moments", fenced.empty() ? also : ", and");
+    out += std::format("{} gets its volumes back from different moments", fenced.empty() ? also : ", and");
   return out;
 }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // Sprig's functions for fractions, ranges, and parts of lists and maps. Values never change here, so `set`,
 // `unset` and `merge`, which Sprig applies in place, do not exist.
-#include <fmt/format.h>
 #include <algorithm>
 #include <cmath>
+#include <format>
 
 #include "core/base/limits.h"
 #include "core/template/encode.h"
@@ -47,7 +47,7 @@ Result<Value> calculated_real(Args args, Context&) {
     if (sign == '>') out = std::max(out, by);
   }
   // Sprig calculates in decimal, so 0.1 + 0.2 is 0.3.
-  return Value(std::strtod(fmt::format("{:.15g}", out).c_str(), nullptr));
+  return Value(std::strtod(std::format("{:.15g}", out).c_str(), nullptr));
 }
 
 // From `first` up to, but without, `end`.

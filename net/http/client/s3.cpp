@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "net/http/client/s3.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 #include <vector>
 
@@ -50,7 +49,7 @@ void sign_for_s3(Outgoing& request, const S3Keys& keys, core::ByteView body_sha2
   }
   const std::string_view target = request.target;
   const auto path = target.substr(0, target.find('?'));
-  const auto canonical = fmt::format("{}\n{}\n{}\n{}\n{}\n{}", to_string(request.method),
+  const auto canonical = std::format("{}\n{}\n{}\n{}\n{}\n{}", to_string(request.method),
                                      percent_encode(percent_decode(path).value_or(std::string(path)), true),
                                      canonical_query(target.substr(std::min(target.size(), path.size() + 1))),
                                      lines, names, core::hex(body_sha256));
@@ -58,9 +57,9 @@ void sign_for_s3(Outgoing& request, const S3Keys& keys, core::ByteView body_sha2
   core::Bytes key = "AWS4" + keys.secret;
   for (const auto part : core::ascii::split(scope, '/')) key = core::hmac_sha256(key, part);
   const auto signature = core::hmac_sha256(
-      key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, core::hex(core::sha256(canonical))));
+      key, std::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, core::hex(core::sha256(canonical))));
   request.headers.set("Authorization",
-                      fmt::format("AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
+                      std::format("AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
                                   keys.id, scope, names, core::hex(signature)));
 }
 
@@ -75,7 +74,7 @@ std::string wrong_s3_region(const Response& refusal, std::string_view region) {
   if (right.empty() || right == region || right.size() > 64 ||
       core::ascii::lower(right).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != right.npos)
     return {};
-  return fmt::format("the bucket is in region {0}, not {1}: set AWS_REGION={0}", right, region);
+  return std::format("the bucket is in region {0}, not {1}: set AWS_REGION={0}", right, region);
 }
 
 }  // namespace net::http

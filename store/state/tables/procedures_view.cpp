@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "store/state/tables/procedures_view.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/procedures/procedure.h"
 #include "store/state/tables/record_text.h"
@@ -21,7 +21,7 @@ std::string ended_stages() {
   std::string out;
   for (std::size_t kind = 0; kind < words(core::procedures::Kind{}).size(); ++kind)
     for (const auto& stage : stages_of(static_cast<core::procedures::Kind>(kind)))
-      if (const auto name = fmt::format("'{}'", stage.name); stage.next.empty() && out.find(name) == out.npos)
+      if (const auto name = std::format("'{}'", stage.name); stage.next.empty() && out.find(name) == out.npos)
         out += (out.empty() ? "" : ", ") + name;
   return out;
 }
@@ -49,7 +49,7 @@ core::Status add_procedures_view(Connection& db) {
        string_member("part", "ID"), string_member("part", "Verb"), stage, "Changed"}};
   std::string selects;
   for (const auto& one : sources)
-    selects += fmt::format(
+    selects += std::format(
         "{}\n  SELECT {} AS id, {} AS kind, {} AS namespace, iif(name = 'ca-rotation', 'CA', {}) AS subject, "
         "{} AS stage, datetime({}) AS since"
         " FROM (SELECT name, doc, {} AS part FROM record WHERE {}) WHERE part IS NOT NULL",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // record: objects that operators set by name.
-#include <fmt/format.h>
+#include <format>
+
 #include "core/model/settings/cluster_level.h"
 #include "core/server/stored_records.h"
 #include "store/feature.h"
@@ -21,7 +22,7 @@ Status write_record(RowWriter& rows, const model::RecordKey& key, const Dirty::R
     for (const auto* feature : features())
       for (const auto& view : level == core::kLevel5 ? std::span<const View>() : feature->views)
         TRY(rows.db().execute(
-            fmt::format("DROP VIEW IF EXISTS {0}; CREATE VIEW {0} AS {1}", view.name, view.select())));
+            std::format("DROP VIEW IF EXISTS {0}; CREATE VIEW {0} AS {1}", view.name, view.select())));
     TRY(rows.db().set_user_version(schema_version_at(level)));
   }
   TRY(rows.insert(kRecordTable, {.kind = core::to_word(record.kind),

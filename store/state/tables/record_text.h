@@ -3,8 +3,7 @@
 // an untrusted schema.
 #pragma once
 
-#include <fmt/format.h>
-
+#include <format>
 #include <string>
 #include <string_view>
 
@@ -12,13 +11,13 @@ namespace store::state {
 
 // NULL if the text does not have `start`.
 inline std::string text_after(const std::string& text, std::string_view start) {
-  return fmt::format("substr({0}, nullif(instr({0}, '{1}'), 0) + {2})", text, start, start.size());
+  return std::format("substr({0}, nullif(instr({0}, '{1}'), 0) + {2})", text, start, start.size());
 }
 
 // The first member of that name; NULL if there is none.
 inline std::string string_member(const std::string& text, std::string_view name) {
-  return fmt::format(R"(substr({0}, 1, instr({0}, '"') - 1))",
-                     text_after(text, fmt::format(R"("{}":")", name)));
+  return std::format(R"(substr({0}, 1, instr({0}, '"') - 1))",
+                     text_after(text, std::format(R"("{}":")", name)));
 }
 
 }  // namespace store::state

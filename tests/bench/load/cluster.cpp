@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/cluster.h"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
 #include <csignal>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <list>
 #include <thread>
@@ -76,7 +76,7 @@ net::tls::ContextPtr dialing(const std::string& authority, const net::tls::Certi
 std::string place_of_enrolled(std::uint64_t clients) {
   static const integration::Directory kOwn;
   const char* asked = std::getenv("BENCH_ENROLLED");
-  return fmt::format("{}/{}-{}", asked != nullptr ? asked : kOwn.path(),
+  return std::format("{}/{}-{}", asked != nullptr ? asked : kOwn.path(),
                      core::hex(core::sha256(integration::nomad({})[0]).substr(0, 4)), clients);
 }
 
@@ -197,7 +197,7 @@ void Cluster::make_certificates() {
 
 std::string Cluster::secured_config(const std::string& role) const {
   if (kind_ == Kind::plain) return "";
-  return fmt::format(R"(
+  return std::format(R"(
 acl {{
   enabled = true
 }}
@@ -214,10 +214,10 @@ tls {{
 }
 
 void Cluster::configure(const std::vector<Ports>& ports, const std::string& more) {
-  auto block = fmt::format("server {{\n  enabled = true\n  bootstrap_expect = {}\n{}", ports.size(), more);
+  auto block = std::format("server {{\n  enabled = true\n  bootstrap_expect = {}\n{}", ports.size(), more);
   if (kind_ == Kind::portable) {
     make_certificates();
-    block += fmt::format(
+    block += std::format(
         "  encrypt = \"{}\"\n  server_join {{\n    retry_join = {}\n    retry_interval = \"1s\"\n  }}\n",
         net::secure::generate_key(), addresses({ports[0].serf, ports[1].serf, ports[2].serf}));
   }
@@ -340,7 +340,7 @@ Output Cluster::command(std::size_t number, std::vector<std::string> arguments) 
   const bool secured = kind_ != Kind::plain;
   return run_and_read(
       integration::nomad(std::move(arguments)),
-      {fmt::format("NOMAD_ADDR={}://127.0.0.1:{}", secured ? "https" : "http", server(number).ports().http),
+      {std::format("NOMAD_ADDR={}://127.0.0.1:{}", secured ? "https" : "http", server(number).ports().http),
        "NOMAD_TOKEN=" + user_token_, "NOMAD_CACERT=" + (secured ? ca_file() : ""),
        "XDG_CONFIG_HOME=" + files_.path(), "XDG_CACHE_HOME=" + files_.path()});
 }
@@ -368,7 +368,7 @@ std::vector<net::tls::ContextPtr> Cluster::certify_clients(std::uint64_t count) 
   while (kind_ != Kind::plain && round_.valid() && out.size() < count) {
     auto own = client_;
     if (kind_ == Kind::initialized) {
-      const auto both = net::tls::read_pem(fmt::format("{}/node-{}.pem", files_.path(), out.size())).value();
+      const auto both = net::tls::read_pem(std::format("{}/node-{}.pem", files_.path(), out.size())).value();
       const auto key = both.rfind("-----BEGIN");
       own = {both.substr(0, key), both.substr(key)};
     }
@@ -380,7 +380,7 @@ std::vector<net::tls::ContextPtr> Cluster::certify_clients(std::uint64_t count) 
 // Unless it is told not to, a client asks the metadata services of clouds.
 std::string Cluster::client_config(const std::string& more) const {
   return common_config() + kOnLoopback + secured_config("client") +
-         fmt::format(R"(
+         std::format(R"(
 client {{
   enabled           = true
   servers           = {}

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/headline.h"
 
-#include <fmt/format.h>
-
 #include <csignal>
+#include <format>
 #include <list>
 #include <optional>
 
@@ -22,7 +21,7 @@ constexpr std::uint64_t kUnlimited = 1'000'000'000;
 
 HttpRequest small_service(const std::string& id, std::uint64_t count) {
   return {"/v1/jobs",
-          fmt::format(R"({{"Job":{{"ID":"{0}","Name":"{0}","Type":"service","Datacenters":["dc1"],)"
+          std::format(R"({{"Job":{{"ID":"{0}","Name":"{0}","Type":"service","Datacenters":["dc1"],)"
                       R"("TaskGroups":[{{"Name":"g","Count":{1},"EphemeralDisk":{{"SizeMB":10}},)"
                       R"("Tasks":[{{"Name":"t","Driver":"raw_exec","Config":{{"command":"/bin/true"}},)"
                       R"("LogConfig":{{"MaxFiles":1,"MaxFileSizeMB":1}},)"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/bench/load/year.h"
 
-#include <fmt/format.h>
 #include <linux/filter.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -9,6 +8,7 @@
 #include <csignal>
 #include <deque>
 #include <filesystem>
+#include <format>
 #include <mutex>
 #include <thread>
 
@@ -36,7 +36,7 @@ std::string job_id(std::uint64_t number) {
 
 std::string year_job(std::uint64_t number, std::uint64_t version, std::uint64_t count = kInstances) {
   const auto id = job_id(number);
-  return fmt::format(
+  return std::format(
       R"({{"Job":{{"ID":"{0}","Type":"service","Datacenters":["dc1"],"TaskGroups":[{{"Name":"g","Count":{1},)"
       R"("Update":{{"MaxParallel":1,"MinHealthyTime":1000000000,"AutoRevert":true}},)"
       R"("Networks":[{{"Mode":"{2}","DynamicPorts":[{{"Label":"http"}}]}}],)"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/client/vault.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/base/fields.h"
 #include "core/base/text/integer.h"
@@ -21,7 +21,7 @@ std::int64_t whole_seconds(core::Duration time) {
 }
 
 std::string auth_body(const std::string& token, std::int64_t seconds) {
-  return fmt::format(R"({{"auth":{{"client_token":"{}","lease_duration":{},"renewable":true}}}})", token,
+  return std::format(R"({{"auth":{{"client_token":"{}","lease_duration":{},"renewable":true}}}})", token,
                      seconds);
 }
 
@@ -78,7 +78,7 @@ bool Vault::lease_works(const std::string& password) const {
 }
 
 void Vault::send(const core::vault::Request& request, const Done<std::string>& done) {
-  send_to(fmt::format("{}/v1/{}", kFirstVault, request.path), 0, request, done);
+  send_to(std::format("{}/v1/{}", kFirstVault, request.path), 0, request, done);
 }
 
 void Vault::send_to(const std::string& url, unsigned redirects, const core::vault::Request& request,
@@ -97,13 +97,13 @@ Vault::Response Vault::answer(const std::string& url, const core::vault::Request
   const auto& path = request.path;
   if (now < sealed_until_) return {503, R"({"errors":["Vault is sealed"]})"};
   if (const bool first = url.starts_with(kFirstVault); now < election_until_ || first != first_is_active_)
-    return {307, "", fmt::format("{}/v1/{}", first ? kSecondVault : kFirstVault, path)};
+    return {307, "", std::format("{}/v1/{}", first ? kSecondVault : kFirstVault, path)};
   if (path.ends_with("/login")) return log_in(request.body);
   if (!token_works(request.token)) return {403, R"({"errors":["permission denied"]})"};
   auto& own = tokens_.at(request.token);
   if (path == "auth/token/renew-self") return {200, auth_body(request.token, extend(own, token_ttl_))};
   if (path == "auth/token/lookup-self")
-    return {200, fmt::format(R"({{"data":{{"ttl":{},"creation_ttl":{},"renewable":true}}}})",
+    return {200, std::format(R"({{"data":{{"ttl":{},"creation_ttl":{},"renewable":true}}}})",
                              whole_seconds(own.expires - now), whole_seconds(token_ttl_))};
   if (path == "auth/token/revoke-self") {
     own.revoked = true;
@@ -126,17 +126,17 @@ Vault::Response Vault::log_in(const std::string& body) {
   auto& world = timers_.world();
   if (!identity_works(member_of(body, "jwt"), world.wall()))
     return {400, R"({"errors":["token is expired"]})"};
-  const auto text = fmt::format("token-{}", tokens_.size());
+  const auto text = std::format("token-{}", tokens_.size());
   auto& token = tokens_[text] = {{}, world.now() + token_max_};
   world.say("Vault issues " + text);
   return {200, auth_body(text, extend(token, token_ttl_))};
 }
 
 Vault::Response Vault::read_credentials(const std::string& token) {
-  const auto password = fmt::format("password-{}", leases_.size());
+  const auto password = std::format("password-{}", leases_.size());
   auto& lease = leases_[password] = {{}, timers_.world().now() + lease_max_, token};
   timers_.world().say("Vault issues " + password + " to " + token);
-  return {200, fmt::format(
+  return {200, std::format(
                    R"({{"lease_id":"{0}","lease_duration":{1},"renewable":{2},"data":{{"password":"{0}"}}}})",
                    password, extend(lease, lease_ttl_), leases_renewable_)};
 }
@@ -144,7 +144,7 @@ Vault::Response Vault::read_credentials(const std::string& token) {
 Vault::Response Vault::renew_lease(const std::string& body) {
   const auto id = member_of(body, "lease_id");
   if (!lease_works(id) || !leases_renewable_) return {400, R"({"errors":["lease not found"]})"};
-  return {200, fmt::format(R"({{"lease_id":"{}","lease_duration":{},"renewable":true}})", id,
+  return {200, std::format(R"({{"lease_id":"{}","lease_duration":{},"renewable":true}})", id,
                            extend(leases_.at(id), lease_ttl_))};
 }
 

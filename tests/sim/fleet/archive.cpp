@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/fleet/archive.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/machines/backup/backup_duty.h"
 #include "core/model/stored_record.h"
@@ -19,7 +19,7 @@ constexpr core::Duration kArchiveStepMost = 2s, kBackupsApart = 20s;
 constexpr const char* kArchiveCluster = "00000000-0000-4000-8000-000000000000";
 
 // In base64, as the state has it.
-std::string kit_text(std::uint64_t number) { return fmt::format("{:08}", number); }
+std::string kit_text(std::uint64_t number) { return std::format("{:08}", number); }
 
 std::string kit_in(const core::model::StateView& state) {
   const auto record = state.record(core::model::kRecoveryRecord);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/docker/shutdown_notes.h"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
+#include <format>
 
 #include "agent/client/drivers/signals.h"
 #include "agent/client/posix.h"
@@ -38,11 +38,11 @@ core::Status note_stop(const core::client::container::Inspection& found, int sig
     return core::ok_status();
   }
   TRY(posix::make_directories(kStopNotes, 0700));
-  return posix::replace_file(kStopNotes, found.id, fmt::format("{} {}\n", signal, seconds), false);
+  return posix::replace_file(kStopNotes, found.id, std::format("{} {}\n", signal, seconds), false);
 }
 
 void remove_stop_note(const std::string& container) {
-  ::unlink(fmt::format("{}/{}", kStopNotes, container).c_str());
+  ::unlink(std::format("{}/{}", kStopNotes, container).c_str());
 }
 
 }  // namespace agent::client::docker

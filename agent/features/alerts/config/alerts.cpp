@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/alerts/config/alerts.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
 #include "agent/feature_table.h"
 #include "core/base/limits/alerts.h"
+#include "core/base/text/join.h"
 #include "core/features/alerts/mail.h"
 
 namespace agent::config {
@@ -64,11 +63,11 @@ core::Status check_mail(const ReceiverRequest& request, Receiver& out) {
   if (!core::health::is_mail_address(mail_sender(request)))
     return core::invalid("from must be an address like nomad@example.com");
   if (request.to.empty() || request.to.size() > core::limits::kMailRecipientsMax)
-    return core::invalid(fmt::format("to must have 1 to {} addresses", core::limits::kMailRecipientsMax));
+    return core::invalid(std::format("to must have 1 to {} addresses", core::limits::kMailRecipientsMax));
   for (const auto& recipient : request.to)
     if (!core::health::is_mail_address(recipient))
       return core::invalid("to must have addresses like ops@example.com, not " + core::quoted(recipient));
-  out.target = fmt::format("{}", fmt::join(request.to, ", "));
+  out.target = core::join(request.to, ", ");
   out.format = AlertFormat::email;
   return core::ok_status();
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/alerts/server/mark_file.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/base/text/integer.h"
 
@@ -29,7 +29,7 @@ core::Status write_leader_mark(store::Env& env, const std::string& directory, co
   TRY(const bool exists, env.exists(path));
   if (!at.set()) return exists ? env.remove(path) : core::ok_status();
   TRY(const auto file, env.open(path, exists ? store::Open::write : store::Open::create));
-  TRY(file->write_at(0, fmt::format("{:0{}}\n", at.ns, kMarkDigits)));
+  TRY(file->write_at(0, std::format("{:0{}}\n", at.ns, kMarkDigits)));
   return file->close();
 }
 

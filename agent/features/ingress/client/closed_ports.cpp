@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/ingress/client/closed_ports.h"
 
-#include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+
+#include <format>
 
 #include "agent/client/networks/program.h"
 #include "net/uv/pipe.h"
@@ -44,7 +45,7 @@ core::Status close_ports(const core::client::ProxyCare::ClosePorts& request) {
     if (!request.proxy_ends && (!has_no_listener(proxy.http_port) || !has_no_listener(proxy.https_port)))
       return core::Error{core::Errc::conflict, "a program listens on the ports"};
     script +=
-        fmt::format(kStartTable, request.time / std::chrono::seconds(1), proxy.http_port, proxy.https_port);
+        std::format(kStartTable, request.time / std::chrono::seconds(1), proxy.http_port, proxy.https_port);
   }
   TRY(const auto end, run_program({nft, "-f", "-"}, {}, script));
   return end.code == 0 ? core::ok_status() : core::Error{core::Errc::io, end.out};

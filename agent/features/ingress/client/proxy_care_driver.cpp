@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/ingress/client/proxy_care_driver.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "agent/features/ingress/client/closed_ports.h"
 #include "agent/features/ingress/client/silent_connections.h"
+#include "core/base/text/join.h"
 #include "core/features/ingress/jobs.h"
 #include "core/features/ingress/traefik_files.h"
 #include "core/model/cluster/stopping.h"
@@ -90,7 +88,7 @@ void ProxyCareDriver::carry_out(Care::Output& out) {
     std::visit([&](const auto& request) { start(call.id, request); }, call.request);
   for (const auto call : out.dropped) holds_.erase(call);
   // Deferred, since a step of the node would call observe() within this step.
-  loop_.defer(lifetime_.guard([this, names = fmt::format("{}", fmt::join(out.present, ","))] {
+  loop_.defer(lifetime_.guard([this, names = core::join(out.present, ",")] {
     node_.change_node([&](core::model::Node& node) {
       if (node.attributes.find(core::ingress::kImagesAttribute).value_or("") == names) return false;
       auto attributes = node.attributes.to_map();

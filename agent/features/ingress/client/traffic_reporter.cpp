@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/ingress/client/traffic_reporter.h"
 
-#include <fmt/format.h>
-
+#include <format>
 #include <numeric>
 
 #include "agent/features/ingress/client/file_end.h"
@@ -79,7 +78,7 @@ void TrafficReporter::read_files(const core::AllocId& id, core::ingress::ProxyTe
         TRY(const auto root, paths::open_root(directory));
         texts.routes =
             end_of_file(root.number(),
-                        fmt::format("{}/{}", core::ingress::kProxyTask, core::ingress::kRoutesFile),
+                        std::format("{}/{}", core::ingress::kProxyTask, core::ingress::kRoutesFile),
                         core::limits::kProxySecretsBytesMax)
                 .text;
         texts.log = log->read_on(root.number(), directory);
@@ -97,7 +96,7 @@ std::vector<core::metrics::Counter> TrafficReporter::counters_for(const core::us
   const auto& bounds = core::usage::kLatencyBounds;
   labels.push_back({"le", ""});
   for (std::size_t i = 0; i <= bounds.size(); ++i) {
-    labels.back().value = i < bounds.size() ? fmt::format("{}", bounds[i]) : "+Inf";
+    labels.back().value = i < bounds.size() ? std::format("{}", bounds[i]) : "+Inf";
     out.push_back(metrics_.counter("nomad.ingress.latency_bucket", labels));
   }
   return out;

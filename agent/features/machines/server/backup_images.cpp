@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Copies the blobs of pushed images from nodes to the place of the backups, one piece at a time.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "agent/features/machines/server/backups.h"
 #include "agent/server/storage/backup_place.h"
@@ -103,7 +104,7 @@ void Backups::fetch_piece(const std::shared_ptr<BlobCopy>& copy) {
   if (!address.ok()) return answer({copy->fault_of_node(address.error().detail)});
   net::http::Outgoing request{
       .target =
-          fmt::format("/v1/client/images/blob?namespace={}&digest={}&offset={}&length={}",
+          std::format("/v1/client/images/blob?namespace={}&digest={}&offset={}&length={}",
                       net::http::percent_encode(ns), net::http::percent_encode(blob.digest), offset, length),
       .detour = std::bind_front(&NodeTunnels::open, &deps_.tunnels, node->id),
       .only_detour = true,
@@ -122,7 +123,7 @@ void Backups::fetch_piece(const std::shared_ptr<BlobCopy>& copy) {
         auto piece = got->body.text();
         if (got->status == 200 && piece.size() == length) return store_piece(copy, std::move(piece));
         answer({copy->fault_of_node(
-            fmt::format("it does not give layer {:.19} (status {})", copy->work.blob.digest, got->status))});
+            std::format("it does not give layer {:.19} (status {})", copy->work.blob.digest, got->status))});
       });
 }
 

@@ -2,7 +2,6 @@
 #include "agent/features/network/client/cluster_link.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <unistd.h>
@@ -18,6 +17,7 @@
 #include <charconv>
 #include <cstddef>
 #include <cstring>
+#include <format>
 #include <set>
 
 #include "agent/client/networks/name_space.h"
@@ -191,7 +191,7 @@ core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::st
   TRY(posix::make_directories(how.leases, 0700));
   TRY(const auto ip, wiring::lease_address(how.leases, *subnet, id));
   const auto gateway = core::model::ipv4_text(how.link.address());
-  const auto outside = fmt::format("{}{:08x}", core::client::firewall::kClusterDevicePrefix,
+  const auto outside = std::format("{}{:08x}", core::client::firewall::kClusterDevicePrefix,
                                    core::model::ipv4_from_text(ip).value_or(0));
   TRY(make_routed_pair(host, how, outside, ip, name_space));
   wiring::set_ipv6_option(outside, "disable_ipv6", "1");
@@ -207,7 +207,7 @@ core::Result<core::json::Raw> join_cluster(const ClusterJoin& how, const std::st
   TRY(wiring::change_address(host, RTM_NEWADDR, outer.index, gateway, 32));
   TRY(add_link_route(host, outer.index, ip, ""));
   return core::json::Raw{
-      fmt::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}","sandbox":{}}}],)"
+      std::format(R"({{"cniVersion":"0.4.0","interfaces":[{{"name":"{}"}},{{"name":"{}","sandbox":{}}}],)"
                   R"("ips":[{{"version":"4","interface":1,"address":"{}/32","gateway":"{}"}}]}})",
                   outside, wiring::kInsideLink, core::to_json(name_space), ip, gateway)};
 }
@@ -247,7 +247,7 @@ core::Result<std::vector<core::client::names::NodeSocket>> node_sockets(
     const std::int64_t port = ntohs(one.id.idiag_sport);
     if (const auto address = address_for_groups(one.idiag_family, one.id.idiag_src);
         address && look.ports.contains(port))
-      out.push_back({fmt::format("{}socket:[{}]", boot, one.idiag_inode), *address, port});
+      out.push_back({std::format("{}socket:[{}]", boot, one.idiag_inode), *address, port});
   };
   TRY(each_tcp_socket("", 1 << TCP_LISTEN, [&](const inet_diag_msg& one, const TcpActivity&) { note(one); }));
   TRY(each_waiting_udp_socket(note));

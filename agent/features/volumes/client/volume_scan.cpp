@@ -2,11 +2,11 @@
 // The part of VolumeDisk that tells whether a volume is unwritten.
 #include <dirent.h>
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <format>
 #include <memory>
 
 #include "agent/client/paths/beneath.h"
@@ -47,7 +47,7 @@ struct TreeScan {
       if (::fstatat(opened, child.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0)
         return posix::failure("stat " + below);
       changed = std::max(changed, latest_meant_by(info.st_ctim));
-      entries.push_back(fmt::format("{}.{} {} {} {}", info.st_ctim.tv_sec, info.st_ctim.tv_nsec, info.st_mode,
+      entries.push_back(std::format("{}.{} {} {} {}", info.st_ctim.tv_sec, info.st_ctim.tv_nsec, info.st_mode,
                                     info.st_size, below));
       if (!S_ISDIR(info.st_mode)) continue;
       TRY(const auto inner, paths::find_directory(opened, child));

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <utility>
 
-#include <fmt/format.h>
 #include "agent/features/volumes/http/handlers.h"
 #include "agent/http/streams.h"
+#include "core/base/text/join.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/job/resources/backup_policy.h"
 #include "core/model/volume/dynamic_host_volume.h"
@@ -160,7 +160,7 @@ void make_host_volume(const Call& call, HostVolumeOperation what) {
   ask_node(call, request,
            [call, request, fresh](const core::server::Answer& done, const core::Result<QueryAnswer>& answer) {
              const auto index = done.index;
-             const auto warning = core::to_json(fmt::format("{}", fmt::join(done.warnings, "; ")));
+             const auto warning = core::to_json(core::join(done.warnings, "; "));
              if (answer.ok() && !answer->json)
                return call.fail(500, "the host volume was deleted while the request was in progress");
              if (answer.ok())

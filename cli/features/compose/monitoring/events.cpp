@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose events`: follows the project's allocations, and prints the events of their tasks in Docker's
 // words.
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <format>
 
 #include "cli/features/compose/commands.h"
 #include "cli/features/compose/ps.h"
@@ -33,7 +33,7 @@ struct ContainerEvent {
     std::string listed;
     for (const auto& [name, value] : attributes)
       listed.append(listed.empty() ? "" : ", ").append(name + "=" + value);
-    return fmt::format("{}.{:06} {} {} {} ({})", local_time(time.at), time.at.ns / 1000 % 1'000'000, type,
+    return std::format("{}.{:06} {} {} {} ({})", local_time(time.at), time.at.ns / 1000 % 1'000'000, type,
                        action, id, listed);
   }
 };

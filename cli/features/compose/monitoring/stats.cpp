@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose stats`: what each container uses now, in the columns of `docker stats`.
-#include <fmt/format.h>
 
 #include <array>
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/common/usage.h"
@@ -52,7 +52,7 @@ std::string docker_size(std::uint64_t bytes, bool binary) {
   auto value = static_cast<double>(bytes);
   std::size_t unit = 0;
   for (; value >= step - 0.5 && unit + 1 < kBinary.size(); ++unit) value /= step;
-  return fmt::format("{:.{}g}{}", value, binary ? 4 : 3, binary ? kBinary[unit] : kDecimal[unit]);
+  return std::format("{:.{}g}{}", value, binary ? 4 : 3, binary ? kBinary[unit] : kDecimal[unit]);
 }
 
 std::string in_and_out(std::uint64_t in, std::uint64_t out) {
@@ -66,10 +66,10 @@ void add_figures(const TaskUsage& usage, const core::usage::TaskCounters* counte
   const auto used =
       std::max(usage.memory.rss, usage.memory.usage - std::min(usage.memory.usage, usage.memory.cache));
   if (limit == 0 && counters != nullptr) limit = counters->node_memory_bytes;
-  out.cpu = fmt::format("{:.2f}%", usage.cpu.percent);
+  out.cpu = std::format("{:.2f}%", usage.cpu.percent);
   out.memory = docker_size(used, true) + " / " + (limit > 0 ? docker_size(limit, true) : "--");
   if (limit > 0)
-    out.memory_share = fmt::format("{:.2f}%", 100 * static_cast<double>(used) / static_cast<double>(limit));
+    out.memory_share = std::format("{:.2f}%", 100 * static_cast<double>(used) / static_cast<double>(limit));
   if (counters == nullptr || counters->threads == 0) return;
   out.network = in_and_out(counters->received_bytes, counters->sent_bytes);
   out.disks = in_and_out(counters->read_bytes, counters->written_bytes);

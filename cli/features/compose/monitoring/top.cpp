@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // `compose top`: the columns of `ps -ef` for the processes of each container.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "cli/features/compose/commands.h"
 #include "cli/features/compose/monitoring/containers.h"
@@ -31,7 +32,7 @@ Row process_row(const Container& container, const core::usage::Process& process,
           std::to_string(process.cpu_time / (age / 100)),
           start_text(process.started.at, now),
           process.terminal.empty() ? "?" : process.terminal,
-          fmt::format("{:02}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60),
+          std::format("{:02}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60),
           process.command};
 }
 
@@ -60,7 +61,7 @@ core::Result<int> list_processes(Call& call) {
     if (!answer.ok() && answer.error().code == core::Errc::denied)
       return core::within("Error listing processes, which needs the capability alloc-exec", answer.error());
     if (const auto why = why_incomplete(container, answer); !why.empty()) {
-      call.err(fmt::format("Processes of {} on node {} are missing: {}", container_name(stack, container),
+      call.err(std::format("Processes of {} on node {} are missing: {}", container_name(stack, container),
                            container.alloc.node_name, why));
       code = 2;
     }

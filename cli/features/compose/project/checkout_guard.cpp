@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/checkout_guard.h"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "cli/features/compose/project/git_files.h"
 #include "cli/features/compose/project/requests.h"
@@ -66,7 +66,7 @@ core::Result<CheckoutGuard> CheckoutGuard::read(const Call& call, const core::co
 }
 
 std::string CheckoutGuard::other_project(const std::string& difference) const {
-  return fmt::format("the cluster seems to have another project named {}{}: {}", core::quoted(files_.name),
+  return std::format("the cluster seems to have another project named {}{}: {}", core::quoted(files_.name),
                      known_.empty() ? "" : ", from " + core::quoted(describe(known_.front())), difference);
 }
 
@@ -87,7 +87,7 @@ core::Result<core::compose::CheckoutVerdict> CheckoutGuard::check(const core::co
   else if (takes_over_)
     return core::Error{
         core::Errc::conflict,
-        fmt::format(
+        std::format(
             "These files are refused, because {}.\n"
             "If they are two projects, give this one a name of its own with {}. It then gets its own, "
             "empty volumes.\n"
@@ -125,7 +125,7 @@ void CheckoutGuard::remember(bool changes_job) const {
   const auto& error = stored.error();
   if (!core::compose::warns_of_lost_record(error.code, confirmed_, changes_job)) return;
   call_.err(fitted(
-      fmt::format("Warning: cannot record this folder, which tells the project from others named {}: {}",
+      std::format("Warning: cannot record this folder, which tells the project from others named {}: {}",
                   core::quoted(files_.name),
                   error.code == core::Errc::denied
                       ? "allow the token to read and write the variable " + path +

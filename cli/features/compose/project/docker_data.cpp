@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/docker_data.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <filesystem>
+#include <format>
 
 #include "cli/features/compose/project/requests.h"
 #include "cli/features/volumes/docker.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/job/docker_data.h"
 
 namespace cli::project {
@@ -31,9 +30,9 @@ std::string import_commands(const Call& call, const std::string& project,
   for (const auto& container : data.containers)
     if (container.running) running += " " + container.name;
   if (!running.empty()) out += "\n  docker stop" + running;
-  if (started) out += fmt::format("\n  nomad compose{} -p {} down", inside, project);
+  if (started) out += std::format("\n  nomad compose{} -p {} down", inside, project);
   for (const auto& one : imports)
-    out += fmt::format("\n  nomad volume import{} {} '{}' docker:{}", inside,
+    out += std::format("\n  nomad volume import{} {} '{}' docker:{}", inside,
                        started
                            ? "-replace"
                            : "-job " + project + (one.node.empty() ? "" : " -node " + call.id(one.node.text)),
@@ -68,14 +67,14 @@ core::Status notice_docker_data(const Call& call, const core::compose::Translati
   if (imports.empty()) return core::ok_status();
   const bool starts = how == OnDockerData::warn;
   call.err(
-      fmt::format("Warning: Docker on this machine has data of this project, and its volumes in the cluster "
+      std::format("Warning: Docker on this machine has data of this project, and its volumes in the cluster "
                   "{} empty. To move the data in, run these commands, and then 'up' again:{}",
                   starts ? "start" : "would start", import_commands(call, project, imports, *data, starts)));
   if (const auto names = core::compose::lost_hostnames(next.job, imports, *data); !names.empty())
     call.err(
-        fmt::format("Warning: these services get new host names. If one keeps its data under that name, as "
+        std::format("Warning: these services get new host names. If one keeps its data under that name, as "
                     "RabbitMQ does, first set its `hostname` to the old one:\n  {}",
-                    fmt::join(names, "\n  ")));
+                    core::join(names, "\n  ")));
   if (how == OnDockerData::ask &&
       unless_confirmed(call.context, "Start with empty volumes instead?", "Cancelled"))
     return core::Error{core::Errc::rejected, "Nothing was changed."};
@@ -99,10 +98,10 @@ core::Status notice_local_writers(const Call& call, const std::string& path, boo
     if (std::ranges::any_of(one.mounts, writes)) writers.push_back(one.name);
   if (writers.empty()) return core::ok_status();
   call.err(
-      fmt::format("Warning: a running container on this machine can write to {}. Its data moves in only "
+      std::format("Warning: a running container on this machine can write to {}. Its data moves in only "
                   "once, so the copy "
                   "may be inconsistent, and will lack later writes. To stop the writer:\n  docker stop {}",
-                  path, fmt::join(writers, " ")));
+                  path, core::join(writers, " ")));
   if (asks && unless_confirmed(call.context, "Move the data in while it runs?", "Cancelled"))
     return core::Error{core::Errc::rejected, "Nothing was changed."};
   return core::ok_status();

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/images.h"
 
-#include <fmt/format.h>
 #include <algorithm>
+#include <format>
 
 #include "cli/common/progress.h"
 #include "cli/features/compose/project/requests.h"
 #include "cli/features/images/build.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/decisions/image_search.h"
 #include "core/features/compose/job/progress.h"
 #include "core/features/compose/job/schedule.h"
@@ -213,10 +214,10 @@ core::Status Pinning::confirm_losses(const Services& services) const {
   std::erase_if(unpinned, [&](const std::string& name) { return !services.contains(name); });
   if (!unpinned.empty())
     call_.err(
-        fitted(fmt::format("Warning: as in release 0.4, these services have no pinned image, and lose what "
+        fitted(std::format("Warning: as in release 0.4, these services have no pinned image, and lose what "
                            "they write to its VOLUMEs: {}. Save such files with 'nomad compose cp'. Once the "
                            "cluster is upgraded, run 'nomad compose up --force-recreate'.",
-                           fmt::join(unpinned, ", ")),
+                           core::join(unpinned, ", ")),
                call_.context.columns));
   std::string commands;
   if (registered_ == nullptr || registered_->stop) return core::ok_status();
@@ -225,7 +226,7 @@ core::Status Pinning::confirm_losses(const Services& services) const {
       if (group.count == 0 || core::compose::recorded_image(task) || !images_.known.contains(task.name))
         continue;
       for (const auto& path : unsaved_paths(task, images_.known.at(task.name)))
-        commands += fmt::format("\n  nomad compose cp -a {}:{} FOLDER", task.name, path);
+        commands += std::format("\n  nomad compose cp -a {}:{} FOLDER", task.name, path);
     }
   if (commands.empty()) return core::ok_status();
   call_.err(

@@ -2,13 +2,13 @@
 #include "cli/features/compose/project/large_files.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <format>
 
 #include "core/base/digests/digest.h"
 #include "core/base/digests/digest_stream.h"
@@ -54,7 +54,7 @@ class TreeScan {
     }
     TRY(total_.add(file));
     tree_.files.push_back(std::move(file));
-    stamp_ = core::chain(stamp_, {fmt::format("{} {} {}.{} {}", info.st_ino, info.st_size,
+    stamp_ = core::chain(stamp_, {std::format("{} {} {}.{} {}", info.st_ino, info.st_size,
                                               info.st_ctim.tv_sec, info.st_ctim.tv_nsec, path)});
     if (S_ISDIR(info.st_mode))
       for (std::filesystem::directory_iterator entry(local, problem), end; !problem && entry != end;

@@ -2,7 +2,6 @@
 #include "cli/features/compose/project/local_folder.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,6 +9,7 @@
 #include <array>
 #include <cstring>
 #include <filesystem>
+#include <format>
 
 #include "cli/features/compose/project/uploads.h"
 #include "core/base/digests/digest.h"
@@ -29,7 +29,7 @@ std::string checkout_of(const std::string& directory) {
   struct statx info {};
   if (::statx(AT_FDCWD, directory.c_str(), 0, STATX_INO | STATX_BTIME, &info) != 0) info = {};
   const auto born = (info.stx_mask & STATX_BTIME) != 0 ? info.stx_btime : statx_timestamp{};
-  const auto text = fmt::format("{} {} {}.{}", host.data(), info.stx_ino, born.tv_sec, born.tv_nsec);
+  const auto text = std::format("{} {} {}.{}", host.data(), info.stx_ino, born.tv_sec, born.tv_nsec);
   return core::to_hex(core::digest({text})).substr(0, core::model::kSeedCheckoutBytes);
 }
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/release_files.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
+#include <format>
 
 #include "cli/features/compose/project/git_files.h"
 #include "core/features/compose/job_notes.h"
@@ -65,7 +64,7 @@ core::Status ReleaseFiles::open(const Call& call, const std::vector<std::string>
   if (!id.starts_with(commit) || git_line(checkout, {"ls-files"}).empty())
     return core::Error{
         core::Errc::conflict,
-        fmt::format("Project {} is deployed from git, so this command takes the files of its commit {}. "
+        std::format("Project {} is deployed from git, so this command takes the files of its commit {}. "
                     "Run it in a clone that has that commit, after 'git fetch' or 'git fetch --unshallow'.",
                     core::quoted(project), commit)};
   for (auto& file : options.env_files) file = core::compose::joined_path(directory, file);
@@ -91,7 +90,7 @@ core::Status check_stored_values_apply(const core::compose::ReadOptions& options
                                                        own->second.value != stored)
       return core::Error{
           core::Errc::conflict,
-          fmt::format(
+          std::format(
               "{0} has another value for {1} than the cluster stores for project {2}. To use the stored "
               "values, move that file aside. To use the file, add --env-file {0}",
               own->second.file, name, core::quoted(project.name))};

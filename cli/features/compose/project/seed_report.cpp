@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/seed_report.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/health/problems.h"
 
@@ -18,7 +18,7 @@ std::string seeded_lines(const SeededPlace& place, const std::vector<std::string
     out += "\n  " + place.service + ":" + place.mount.destination +
            paths[i].substr(std::min(scope, paths[i].size()));
   return paths.size() > kSeedPathsShown
-             ? fmt::format("{}\n  and {} more", out, paths.size() - kSeedPathsShown)
+             ? std::format("{}\n  and {} more", out, paths.size() - kSeedPathsShown)
              : out;
 }
 
@@ -37,15 +37,15 @@ void SeedReport::warn(const std::string& text) const {
 std::string SeedReport::replacing_commands(const SeededPlace& place) const {
   if (place.folder.root.empty()) return "\n'nomad compose up -dry-run' shows how to replace it.";
   const auto inside = call_.api.names_namespace() ? " -namespace " + call_.api.name_space() : "";
-  auto out = fmt::format(
+  auto out = std::format(
       "\nTo replace the whole volume with {}, run these commands, and then 'up' again. All that the services "
       "have "
       "written there goes to the trash:\n  nomad compose{} -p {} down",
       place.folder.root, inside, project_);
   for (const auto& volume : place.volumes)
     out += place.is_file && place.folder.root == place.folder.path
-               ? fmt::format("\n  nomad volume delete{} -type host {}", inside, volume.id)
-               : fmt::format("\n  nomad volume import{} -replace{} {} {}", inside,
+               ? std::format("\n  nomad volume delete{} -type host {}", inside, volume.id)
+               : std::format("\n  nomad volume import{} -replace{} {} {}", inside,
                              place.volumes.size() > 1 ? " -node " + volume.node : "", volume.name,
                              core::health::as_shell_word(place.folder.root));
   return out;
@@ -69,7 +69,7 @@ void SeedReport::add(const SeededPlace& place, core::model::SeedPlan plan, bool 
   if (is_one_off) shared_ += seeded_lines(place, plan.write);
   if (plan.changed_data.empty()) return;
   changed_data_.push_back(
-      fmt::format("the data in {} has changed on this machine. Data moves in only once, so the volume keeps "
+      std::format("the data in {} has changed on this machine. Data moves in only once, so the volume keeps "
                   "its own:{}{}\nIf "
                   "these files are not data, set `x-data: false` on their mount.",
                   place.folder.path, seeded_lines(place, plan.changed_data), replacing_commands(place)));
@@ -103,7 +103,7 @@ void SeedReport::print() const {
          "\nTo remove one, run: nomad compose exec SERVICE rm PATH");
   if (!removals_.empty())
     warn(
-        fmt::format("the project no longer has these files, so they go from their volumes to the trash. "
+        std::format("the project no longer has these files, so they go from their volumes to the trash. "
                     "'nomad volume trash' lists them for a week, as VOLUME{}:{}",
                     core::model::kSupersededEnding, removals_));
   if (!final_removals_.empty())

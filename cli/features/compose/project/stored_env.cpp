@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/stored_env.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/compose/job_notes.h"
 #include "core/features/compose/stored_env.h"
@@ -48,7 +48,7 @@ core::Status check_env_access(const Call& call, EnvAccess access,
     return core::ok_status();
   return core::Error{
       core::Errc::denied,
-      fmt::format("Permission denied: project {} was deployed with stored values, which this token may not "
+      std::format("Permission denied: project {} was deployed with stored values, which this token may not "
                   "read. Nothing was changed. Its policy needs this in the block namespace {}:\n"
                   "  variables {{\n    path {} {{ capabilities = [\"read\"] }}\n  }}",
                   core::quoted(registered->id.text), core::quoted(call.api.name_space()),

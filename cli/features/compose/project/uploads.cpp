@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/compose/project/uploads.h"
 
-#include <fmt/format.h>
-
 #include <filesystem>
+#include <format>
 #include <fstream>
 
 #include "cli/common/attachments.h"
@@ -62,7 +61,7 @@ core::Result<net::secure::Key> namespace_secret(const Call& call) {
 core::Result<core::model::Attachment> reference_to(const Call& call, const core::model::Job& job,
                                                    const std::string& name, LocalTree tree) {
   const auto project = job.meta.find(core::model::kProjectMeta);
-  const auto purpose = fmt::format("{}\n{}\n{}", call.api.name_space(),
+  const auto purpose = std::format("{}\n{}\n{}", call.api.name_space(),
                                    project != job.meta.end() ? project->second : job.id.text, name);
   auto known = tree.stamp.empty() ? packed_trees().end() : packed_trees().find(purpose);
   if (known == packed_trees().end() || known->second.tree.stamp != tree.stamp) {
@@ -70,7 +69,7 @@ core::Result<core::model::Attachment> reference_to(const Call& call, const core:
     const auto key = net::secure::derived(secret, purpose);
     TRY(auto content, pack_tree(tree, key, [](core::ByteView) {}));
     const auto image_name =
-        fmt::format("attachment.local/{:.12}:latest", core::to_hex(core::digest({purpose})));
+        std::format("attachment.local/{:.12}:latest", core::to_hex(core::digest({purpose})));
     const auto slot = tree.stamp.empty() ? content.digest() : purpose;
     known = packed_trees()
                 .insert_or_assign(slot, PackedTree{std::move(tree), key, std::move(content), image_name})

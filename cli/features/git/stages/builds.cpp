@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/git/stages/builds.h"
 
-#include <fmt/format.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 
 #include "cli/common/job_file.h"
 #include "cli/contexts.h"
@@ -62,7 +62,7 @@ core::Status set_up_buildah() {
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
   return write_whole("/tmp/containers.conf",
-                     fmt::format("[containers]\ndefault_ulimits = [\"nofile={0}:{0}\"]\n", files.rlim_max),
+                     std::format("[containers]\ndefault_ulimits = [\"nofile={0}:{0}\"]\n", files.rlim_max),
                      0644);
 }
 
@@ -114,7 +114,7 @@ StageResult plan_stage(Call& call, const core::git::Order& order) {
   const auto project = read_within_checkout(options);
   if (!project.ok()) {
     call.err(
-        fmt::format("{}\nIf a value or an env_file is missing: a checkout has only .env, with the values of "
+        std::format("{}\nIf a value or an env_file is missing: a checkout has only .env, with the values of "
                     "`nomad compose env -namespace {} -p {} set{}`.",
                     project.error().detail, order.preview ? order.preview->production_ns : order.ns,
                     order.source, order.preview ? " -previews" : ""));
@@ -136,7 +136,7 @@ StageResult build_stage(Call& call, const core::git::Order& order) {
   if (built.ok()) return Outcome::deployed;
   if (built.error().code != core::Errc::io) return call.err(built.error().detail), Outcome::build_failed;
   call.err(
-      fmt::format("{}\nA step that was killed may need more than the {} MB of -build-memory. For syntax that "
+      std::format("{}\nA step that was killed may need more than the {} MB of -build-memory. For syntax that "
                   "only Docker takes, see docs/reference/git.md#builds.",
                   built.error().detail, order.memory_mb));
   return Outcome::build_failed;

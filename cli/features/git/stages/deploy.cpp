@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Does what `compose up` does, with the images that were built. A new preview first gets its copies of
 // production's volumes.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "cli/features/compose/follower.h"
 #include "cli/features/compose/release_check.h"
@@ -12,6 +13,7 @@
 #include "cli/features/ingress/job_urls.h"
 #include "cli/features/volumes/copies.h"
 #include "cli/features/volumes/trash.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/decisions/shared_routes.h"
 #include "core/features/git/confirmation.h"
 #include "core/features/git/model/names.h"
@@ -56,12 +58,12 @@ core::Status copy_production_volumes(Call& call, const Order& order, const core:
 
 // The servers would refuse this too, but name neither the volume nor the way out.
 core::Status check_volume_names(const Order& order, const core::model::Job& job) {
-  const auto patterns = fmt::format("{}_*,{}", order.project, fmt::join(order.volumes, ","));
+  const auto patterns = std::format("{}_*,{}", order.project, core::join(order.volumes, ","));
   for (const auto& group : job.groups)
     for (const auto& [label, volume] : group.volumes)
       if (!core::git::matches_patterns(patterns, volume.source))
         return core::invalid(
-            fmt::format("The project may not mount the volume {0}. To allow it, repeat `nomad git follow` "
+            std::format("The project may not mount the volume {0}. To allow it, repeat `nomad git follow` "
                         "with -volume {0}",
                         volume.source));
   return core::ok_status();
@@ -77,7 +79,7 @@ core::Status check_is_first(const Call& call, const Order& order, const core::mo
     TRY(const auto other, project::registered_job(call, id));
     if (other && !core::compose::sharing_warnings(nullptr, job, *other).empty())
       return core::invalid(
-          fmt::format("The project {0} serves the same domain. To deploy that one with its data, run `nomad "
+          std::format("The project {0} serves the same domain. To deploy that one with its data, run `nomad "
                       "git unfollow {1}`, "
                       "and follow the repository with -name {0}",
                       id, order.source));

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "cli/features/git/stages/remote.h"
 
-#include <fmt/format.h>
-
 #include <filesystem>
+#include <format>
 
 #include "cli/common/job_file.h"
 #include "cli/contexts.h"
 #include "cli/node/local_agent.h"
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 #include "core/features/git/model/names.h"
 #include "net/uv/processes/child.h"
 
@@ -29,7 +29,7 @@ core::Result<core::model::Items> login_items(const Api& api, const core::model::
 
 std::string percent_encoded(std::string_view text) {
   std::string out;
-  for (const unsigned char c : text) out += fmt::format("%{:02x}", c);
+  for (const unsigned char c : text) out += std::format("%{:02x}", c);
   return out;
 }
 
@@ -37,7 +37,7 @@ std::string last_lines(std::string_view output) {
   constexpr std::size_t kLines = 6;
   const auto lines = core::ascii::fields(output, "\r\n");
   const auto first = lines.size() - std::min(lines.size(), kLines);
-  return fmt::format("{}", fmt::join(lines.begin() + static_cast<std::ptrdiff_t>(first), lines.end(), " "));
+  return core::join(std::span(lines).subspan(first), " ");
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ core::Result<Remote> Remote::open(const Api& api, const std::string& source, con
     TRY(auto items, login_items(api, core::git::key_variable(source)));
     TRY(write_whole(kKeyFile, items["key"], 0600));
     out.env_.push_back(
-        fmt::format("GIT_SSH_COMMAND=ssh -F /dev/null -i {} -o IdentitiesOnly=yes -o BatchMode=yes -o "
+        std::format("GIT_SSH_COMMAND=ssh -F /dev/null -i {} -o IdentitiesOnly=yes -o BatchMode=yes -o "
                     "UserKnownHostsFile={} "
                     "-o StrictHostKeyChecking={} -o UpdateHostKeys=no -o CheckHostIP=no -o LogLevel=ERROR -o "
                     "ConnectTimeout=20 "
@@ -69,7 +69,7 @@ core::Result<Remote> Remote::open(const Api& api, const std::string& source, con
     TRY(auto items, login_items(api, core::git::token_variable(source)));
     const auto rest = url.substr(url.find("//") + 2);
     TRY(write_whole(kTokenFile,
-                    fmt::format("https://{}:{}@{}\n", percent_encoded(items["username"]),
+                    std::format("https://{}:{}@{}\n", percent_encoded(items["username"]),
                                 percent_encoded(items["token"]), rest.substr(0, rest.find('/'))),
                     0600));
     out.env_.insert(out.env_.end(), {"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=credential.helper",

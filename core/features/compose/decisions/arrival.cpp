@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/arrival.h"
 
-#include <fmt/format.h>
+#include <format>
 
 namespace core::compose {
 
@@ -17,7 +17,7 @@ Status Arrival::check_not_overtaken(const model::ProjectStatus& now,
       if (changed.contains(group))
         return Error{
             Errc::conflict,
-            fmt::format(
+            std::format(
                 "This command was overtaken: {} has begun a later one, which has updated {} "
                 "meanwhile.\nNothing was changed. Run it again only if its files are to replace those.",
                 operation.by, group)};

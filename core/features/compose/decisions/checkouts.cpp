@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/checkouts.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/text/ascii.h"
 #include "core/features/compose/job/images.h"
@@ -63,7 +62,7 @@ std::string other_image(const ImagesByService& running, const ImagesByService& w
   for (const auto& [service, image] : running)
     if (const auto own = written.find(service);
         own != written.end() && !image.empty() && own->second != image)
-      return fmt::format("its service {} has the image {}, and here it has {}", service, image, own->second);
+      return std::format("its service {} has the image {}, and here it has {}", service, image, own->second);
   return "";
 }
 
@@ -106,7 +105,7 @@ DomainComparison compare_domains(const model::Job& registered, const model::Job&
   if (served.empty() || wanted.empty()) return {};
   if (std::ranges::any_of(served, [&](const auto& host) { return wanted.contains(host.first); }))
     return {true};
-  return {false, fmt::format("it serves {}, and these files serve {}", served.begin()->first,
+  return {false, std::format("it serves {}, and these files serve {}", served.begin()->first,
                              wanted.begin()->first)};
 }
 
@@ -122,7 +121,7 @@ struct ServiceComparison {
 
   bool exchanges() const { return !gone.empty() && !added.empty(); }
   std::string exchange() const {
-    return fmt::format("it has the service {}, and these files have {} instead", gone.begin()->first,
+    return std::format("it has the service {}, and these files have {} instead", gone.begin()->first,
                        added.begin()->first);
   }
   CheckoutVerdict sparing_orphans() const {
@@ -178,7 +177,7 @@ std::string repository_of(std::string_view url) {
   if (parts.size() < 2) return "";
   auto name = parts.back();
   if (name.ends_with(".git")) name.remove_suffix(4);
-  return fmt::format("{}/{}", parts[parts.size() - 2], name);
+  return std::format("{}/{}", parts[parts.size() - 2], name);
 }
 
 std::string distinct_file_name(const std::string& name) {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/doubtful_orphans.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
+#include "core/base/text/join.h"
 #include "core/features/compose/job/stopping.h"
 #include "core/features/compose/job/update.h"
 #include "core/model/alloc/kept_container.h"
@@ -22,7 +21,7 @@ constexpr const char* kHowToConfirm =
 
 Error ends_orphan(const std::string& orphan, const std::string& neighbour) {
   return {Errc::conflict,
-          fmt::format(
+          std::format(
               "Another origin has deployed the service {}, which these files lack{}.\n{}.\nNothing was "
               "changed.",
               orphan, neighbour.empty() ? "" : ", and it shares a network with " + neighbour, kHowToConfirm)};
@@ -39,8 +38,8 @@ bool is_retired(const model::TaskGroup& group) {
 }  // namespace
 
 std::string orphans_warning(const std::string& project, const ServiceNames& orphans) {
-  return fmt::format("these services stay, because another origin has deployed them as {}: {}. {}",
-                     core::quoted(project), fmt::join(orphans, ", "), kHowToConfirm);
+  return std::format("these services stay, because another origin has deployed them as {}: {}. {}",
+                     core::quoted(project), join(orphans, ", "), kHowToConfirm);
 }
 
 Status check_orphans_spared(const model::Job& job, const ServiceNames& orphans,

@@ -2,10 +2,11 @@
 #include "core/features/compose/decisions/project_copy.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 
-#include <fmt/format.h>
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 #include "core/container/options.h"
 #include "core/features/compose/job/folders.h"
 #include "core/features/compose/read/scalars.h"
@@ -83,7 +84,7 @@ Status check_outside_mounts(const std::string& source, const model::Job& origina
       if (!mount.has("ro") && share_files(mount, other) && !(other.source == "/" && other.has("ro")))
         return Error{
             Errc::rejected,
-            fmt::format("The project would write to {} of {} itself, and not to a copy; mount something "
+            std::format("The project would write to {} of {} itself, and not to a copy; mount something "
                         "else at {}, or make that mount read-only",
                         quoted(mount.source), source, mount.target)};
   return ok_status();
@@ -125,7 +126,7 @@ Result<std::vector<std::string>> make_copy_of(const std::string& source, const m
     for (const auto host : ascii::fields(registered->meta.at(kForeignHostsMeta), ",")) taken.emplace(host);
   else if (original == nullptr)
     taken = claims_of(job);
-  job.meta[kForeignHostsMeta] = fmt::format("{}", fmt::join(taken, ","));
+  job.meta[kForeignHostsMeta] = join(taken, ",");
   each_service(job, [&](const std::string& name, model::Service& service) {
     if (std::ranges::none_of(claims_of_service(job, service.name),
                              [&](const std::string& claim) { return taken.contains(claim); }))

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/scaling.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "core/base/limits.h"
@@ -17,7 +16,7 @@ namespace {
 
 Status check_scalable(const model::TaskGroup* group, const std::string& service, std::int64_t count) {
   const auto refusal = [&](std::string_view why) {
-    return invalid(fmt::format("Service {} cannot be scaled: {}", service, why));
+    return invalid(std::format("Service {} cannot be scaled: {}", service, why));
   };
   if (group == nullptr) return refusal("it has the count of the service whose network it uses");
   if (is_scheduled(*group)) return refusal("it runs on a schedule");
@@ -27,7 +26,7 @@ Status check_scalable(const model::TaskGroup* group, const std::string& service,
   if (group->every_node || (stopped != group->meta.end() && stopped->second == "global"))
     return refusal("a global service has one instance on each node");
   if (count > limits::kGroupCountMax)
-    return refusal(fmt::format("it may have {} containers", limits::kGroupCountMax));
+    return refusal(std::format("it may have {} containers", limits::kGroupCountMax));
   return ok_status();
 }
 

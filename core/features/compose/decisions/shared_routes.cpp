@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/shared_routes.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/features/compose/job_kind.h"
 #include "core/features/compose/job_notes.h"
@@ -62,10 +61,10 @@ health::Problem sharing_problem(const model::JobKey& job, const std::string& rou
       .name = job.id.text,
       .object_id = url,
       .cause = health::CauseKind::route_shared,
-      .summary = fmt::format("{} of job {}{}: shared with project {}", url, job.id.text,
+      .summary = std::format("{} of job {}{}: shared with project {}", url, job.id.text,
                              in_default ? "" : " in " + job.ns, other.text),
-      .detail = fmt::format("project {} serves it too, so each gets a part of the visitors", other.text),
-      .remedy = fmt::format("Give one of the two projects a host or path of its own, and deploy it again. If "
+      .detail = std::format("project {} serves it too, so each gets a part of the visitors", other.text),
+      .remedy = std::format("Give one of the two projects a host or path of its own, and deploy it again. If "
                             "{} is not meant for these visitors, stop it: nomad compose stop {}-p {}",
                             job.id.text, in_default ? "" : "-namespace " + job.ns + " ",
                             health::as_shell_word(job.id.text))};
@@ -103,7 +102,7 @@ std::vector<std::string> sharing_warnings(const model::Job* registered, const mo
     if (!theirs.contains(route) || serves.contains(route)) continue;
     if (had.contains(route) && !has_taken(*registered, route) && !has_taken(other, route)) continue;
     out.push_back(
-        fmt::format("project {} serves {}, and {} would get a part of its visitors. To keep them apart, give "
+        std::format("project {} serves {}, and {} would get a part of its visitors. To keep them apart, give "
                     "this project a host or path of its own",
                     core::quoted(other.id.text), route, core::quoted(next.id.text)));
   }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/wait_report.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
+
+#include "core/base/text/join.h"
 
 namespace core::compose {
 namespace {
@@ -15,10 +15,10 @@ constexpr Duration kReviewInterval = 1s, kLineInterval = 4s, kReminderInterval =
 
 std::string wait_sentence(const std::vector<std::string>& services, const Wait& wait) {
   const auto who = services.front().empty() ? "Waiting"
-                                            : fmt::format("{} {}", fmt::join(services, ", "),
+                                            : std::format("{} {}", join(services, ", "),
                                                           services.size() > 1 ? "each wait" : "waits");
   const auto detail = wait.detail.substr(0, wait.detail.find('\n'));
-  return fmt::format("{} for {}{}{}", who, wait.subject, detail.empty() ? "" : ": ", detail);
+  return std::format("{} for {}{}{}", who, wait.subject, detail.empty() ? "" : ": ", detail);
 }
 
 bool is_stalled(const Wait& wait) {
@@ -81,7 +81,7 @@ WaitReport::Remarks WaitReport::review(const std::vector<Wait>& waits, WallTime 
   out.unplaced = std::ranges::count(waits, Wait::Kind::stalled, &Wait::kind) == 0;
   for (const auto& wait : waits)
     if (!wait.remedy.empty() && std::ranges::count(lines, wait.remedy) == 0) lines.push_back(wait.remedy);
-  out.ending = fmt::format("Nothing is under way that would end this wait:\n  {}", fmt::join(lines, "\n  "));
+  out.ending = std::format("Nothing is under way that would end this wait:\n  {}", join(lines, "\n  "));
   return out;
 }
 

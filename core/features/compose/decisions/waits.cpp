@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/decisions/waits.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
+#include "core/base/text/join.h"
 #include "core/health/problems.h"
 #include "core/model/alloc/task_end.h"
 #include "core/model/job/turn_wait.h"
@@ -77,7 +76,7 @@ class GroupWaits {
 
   bool deploys() const { return now_.deployment && now_.deployment->active(); }
   std::string deployment_command(const char* verb) const {
-    return fmt::format("nomad deployment {} {}", verb,
+    return std::format("nomad deployment {} {}", verb,
                        health::job_argument({now_.job.ns, {now_.deployment->id.text.substr(0, 8)}}));
   }
 
@@ -181,7 +180,7 @@ class GroupWaits {
       return alloc.task_group == sibling && alloc.create_index > now_.job.job_modify_index;
     });
     if (is_replaced) return "";
-    return fmt::format(
+    return std::format(
         ". If {0} cannot be repaired, and the others can do without it while one of them restarts, add "
         "'--scale {0}=0' to 'nomad compose up'",
         sibling);
@@ -204,7 +203,7 @@ class GroupWaits {
                                        : wanted->state == model::GroupState::healthy ? " to be healthy"
                                                                                      : " to complete"));
     }
-    out.subject = fmt::format("{}", fmt::join(parts, " and "));
+    out.subject = join(parts, " and ");
     return out;
   }
 
@@ -223,7 +222,7 @@ class GroupWaits {
     const auto left = std::max<Duration>(followup->wait_until.at - around_.time, 0s);
     return Wait{left > kRecoveryPatience ? Wait::Kind::stalled : Wait::Kind::progressing,
                 "its failed container to be replaced",
-                fmt::format("that is due in {}; {}",
+                std::format("that is due in {}; {}",
                             format_duration(std::chrono::ceil<std::chrono::seconds>(left)), cause),
                 kBriefPatience, "To replace it now: nomad job eval -force-reschedule " + job_};
   }
@@ -264,10 +263,9 @@ class GroupWaits {
         others.push_back(name);
     }
     if (others.empty()) return std::nullopt;
-    return Wait{
-        .kind = Wait::Kind::following,
-        .subject = fmt::format("the new containers of {} to be healthy too", fmt::join(others, " and ")),
-        .awaited = others};
+    return Wait{.kind = Wait::Kind::following,
+                .subject = std::format("the new containers of {} to be healthy too", join(others, " and ")),
+                .awaited = others};
   }
 
   Found queued() const {

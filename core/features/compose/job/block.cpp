@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/job/block.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 namespace core::compose::drafting {
 namespace {
@@ -21,7 +20,7 @@ std::string string_source(std::string_view text) {
     else if (c == '\n')
       out += "\\n";
     else if (opens || static_cast<unsigned char>(c) < ' ')
-      out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
+      out += std::format("\\u{:04x}", static_cast<unsigned>(c));
     else if (c == '"' || c == '\\')
       (out += '\\') += c;
     else
@@ -102,7 +101,7 @@ std::string Block::print(std::size_t depth) const {
   for (const auto& [key, source] : attributes_) width = std::max(width, key.size());
   std::string out = outer + header_ + " {\n";
   for (const auto& [key, source] : attributes_) {
-    out += fmt::format("{}{:<{}} = ", inner, key, width);
+    out += std::format("{}{:<{}} = ", inner, key, width);
     for (const char c : source) {
       out += c;
       if (c == '\n') out += inner;

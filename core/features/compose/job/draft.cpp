@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/job/draft.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "core/base/digests/digest.h"
@@ -56,7 +55,7 @@ bool is_given(const Node& node) {
   return node.kind == Node::Kind::boolean ? node.is_true() : !node.is_null() && !node.text.empty();
 }
 
-std::string short_digest(std::string_view text) { return fmt::format("{:06x}", checksum(text) & 0xffffffU); }
+std::string short_digest(std::string_view text) { return std::format("{:06x}", checksum(text) & 0xffffffU); }
 
 std::string plain_name(std::string_view text, std::string_view others, std::size_t most) {
   std::string out(text);
@@ -99,7 +98,7 @@ std::vector<std::string> Draft::warnings() const {
   for (const auto& [topic, lines] : warnings_)
     out.push_back(lines.size() == 1
                       ? lines.front()
-                      : fmt::format("{} (and {} more like it)", lines.front(), lines.size() - 1));
+                      : std::format("{} (and {} more like it)", lines.front(), lines.size() - 1));
   return out;
 }
 
@@ -152,7 +151,7 @@ Texts Draft::command_words(const Node& node, const std::string& name, Block& tas
                  variable.second.find(word.text) != std::string::npos;
         });
     if (!holds_value) continue;
-    const auto attached = fmt::format("{}-{}", name, i);
+    const auto attached = std::format("{}-{}", name, i);
     attach_value(attached, word);
     task.add("attach", attached);
     out[i] = "${secret." + attached + ".value}";
@@ -190,7 +189,7 @@ std::string Draft::with_variables(const Node& node) const {
   }
   if (variables.empty() || (hidden && is_written(plain, node))) return out;
   const auto& name = variables.front().first;
-  return fmt::format("${{{}_PART_{}:?set it to the word of the command that comes from {}}}", name,
+  return std::format("${{{}_PART_{}:?set it to the word of the command that comes from {}}}", name,
                      sources.size(), name);
 }
 
@@ -245,7 +244,7 @@ void Draft::store(const std::string& name, model::Attachment content, const Node
   const auto before = attached_bytes_;
   attached_bytes_ += content.front().data.size();
   if (before <= limits::kAttachedBytesMax && attached_bytes_ > limits::kAttachedBytesMax)
-    refuse(at, fmt::format("with this, the project's values exceed {} MiB; mount them as files",
+    refuse(at, std::format("with this, the project's values exceed {} MiB; mount them as files",
                            limits::kAttachedBytesMax >> 20U));
   attachments.emplace(name, std::move(content));
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // A group's network: its mode, segments, names and published ports.
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <format>
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
@@ -156,8 +156,8 @@ void draft_ports(Draft& draft, Group& group, const Node& service, Block& block) 
   }
   std::set<std::string> labels;
   for (const auto& port : ports) {
-    const auto label = port.outside > 0 ? fmt::format("{}_{}", port.protocol, port.outside)
-                                        : fmt::format("{}_to_{}", port.protocol, port.inside);
+    const auto label = port.outside > 0 ? std::format("{}_{}", port.protocol, port.outside)
+                                        : std::format("{}_to_{}", port.protocol, port.inside);
     if (!labels.insert(label).second) continue;
     auto& written = block.add("port", label).flag("publish", port.outside == 0);
     if (port.outside > 0) written.number("static", port.outside);

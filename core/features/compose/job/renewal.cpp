@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/job/renewal.h"
 
-#include <fmt/format.h>
-
 #include "core/base/text/ascii.h"
+#include "core/base/text/join.h"
 #include "core/features/compose/job/progress.h"
 
 namespace core::compose {
 
 void mark_renewing(model::TaskGroup& group, const std::set<std::string>& volumes) {
-  group.meta[kRenewingMeta] = fmt::format("{}", fmt::join(volumes, ","));
+  group.meta[kRenewingMeta] = join(volumes, ",");
 }
 
 Renewal interrupted_renewal(const model::Job& registered, const std::set<std::string>& selected,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // A service's `secrets` and `configs`. Both are attachments.
-#include <fmt/format.h>
+
+#include <format>
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/integer.h"
@@ -39,7 +40,7 @@ void draft_use(Draft& draft, Service& service, const std::string& kind, const No
 
   const auto& mode = draft.take(use["mode"]);
   if (is_given(mode)) {
-    attach.text("perms", mode.is_string() ? mode.text : fmt::format("{:04o}", mode.integer()));
+    attach.text("perms", mode.is_string() ? mode.text : std::format("{:04o}", mode.integer()));
   } else {
     // The file's owner is not uploaded, so the service's user could not read a private one.
     const auto file = draft.facts.paths.find(defined["file"].text);

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/job/stopping.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
+#include "core/base/text/join.h"
 #include "core/features/compose/job/renewal.h"
 #include "core/features/compose/job/schedule.h"
 #include "core/features/compose/job/update.h"
@@ -38,7 +37,7 @@ void note_nodes(const Progress& now, model::TaskGroup& group) {
                                      : model::noted_node(group, name).value_or(NodeId()).text);
   }
   if (std::ranges::any_of(nodes, [](const std::string& node) { return !node.empty(); }))
-    group.meta[model::kNodesMeta] = fmt::format("{}", fmt::join(nodes, ","));
+    group.meta[model::kNodesMeta] = join(nodes, ",");
 }
 
 void stop_group(const Progress& now, model::TaskGroup& group) {
@@ -131,7 +130,7 @@ std::vector<std::string> displaced_instances(const Progress& now, const std::set
       if (alloc != nullptr &&
           model::noted_node(group, alloc->name).value_or(alloc->node_id) != alloc->node_id)
         out.push_back(
-            fmt::format("{}-{} could not start on its earlier node. On {} it has a new container, "
+            std::format("{}-{} could not start on its earlier node. On {} it has a new container, "
                         "without the files that it had written outside of volumes",
                         group.name, model::name_index(alloc->name).value_or(0) + 1, alloc->node_name));
   }

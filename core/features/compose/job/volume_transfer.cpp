@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/job/volume_transfer.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/features/compose/job/volume_names.h"
 #include "core/model/alloc/kept_container.h"
@@ -33,7 +32,7 @@ Status check_takers(const model::Job& running, const model::TaskGroup& giver, co
         from != nullptr && to != nullptr && writer_in(running.group(taker.name), volume) == nullptr)
       return Error{
           Errc::conflict,
-          fmt::format("The new container of {0} could write to {1} while the old container of {2} "
+          std::format("The new container of {0} could write to {1} while the old container of {2} "
                       "still does. Run 'nomad compose down {2}' first. Nothing was changed.",
                       to->name, looks_like_pin_volume(volume) ? "paths of the node" : "volume " + volume,
                       from->name)};
@@ -101,7 +100,7 @@ std::vector<std::string> left_folder_warnings(const model::Job& registered, cons
         if (mount.read_only || !looks_like_folder_volume(registered.id.text, mount.volume)) continue;
         const auto other = volume_at(next, task.name, mount.destination);
         if (other.empty() || other == mount.volume) continue;
-        out.push_back(fmt::format(
+        out.push_back(std::format(
             "{}:{} changes from the volume {} to {}. What the service has written stays in the old one. To "
             "go "
             "on with that data, mount the folder under its old name, or copy it with 'nomad volume export' "
@@ -118,7 +117,7 @@ std::vector<std::string> abandoned_volumes(const model::Job& registered, const m
       for (const auto& mount : task.volume_mounts)
         if (const auto other =
                 mount.read_only ? std::nullopt : successor_of(registered, task.name, mount, next))
-          out.push_back(fmt::format("{}:{} changes from the volume {} to {}", task.name, mount.destination,
+          out.push_back(std::format("{}:{} changes from the volume {} to {}", task.name, mount.destination,
                                     mount.volume, other->empty() ? "no volume" : *other));
   return out;
 }

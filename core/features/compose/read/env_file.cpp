@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/read/env_file.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/text/ascii.h"
 #include "core/base/text/utf8.h"
@@ -189,7 +188,7 @@ std::string env_line(std::string_view name, std::string_view value) {
     if (const auto known = kSpecial.find(c); known != std::string_view::npos)
       out += {'\\', kLetters[known]};
     else if (const auto code = static_cast<unsigned char>(c); code < 0x20 || code == 0x7f)
-      out += fmt::format("\\0{:03o}", code);
+      out += std::format("\\0{:03o}", code);
     else
       out += c;
   }

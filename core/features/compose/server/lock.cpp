@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/compose/server/lock.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
+#include "core/base/text/join.h"
 #include "core/features/compose/job/renewal.h"
 #include "core/features/compose/job_kind.h"
 #include "core/features/compose/model/migrations.h"
@@ -61,7 +60,7 @@ std::optional<model::ProjectLock> project_lock(const model::StateView& view, con
   if (operation == nullptr) return std::nullopt;
   const auto procedure = procedures::of_operation(*stored, *operation);
   const auto began = std::chrono::floor<std::chrono::seconds>(operation->began.at - WallTime{});
-  const auto holder = fmt::format("the {}, begun at {}", procedure.title, format_rfc3339(WallTime{} + began));
+  const auto holder = std::format("the {}, begun at {}", procedure.title, format_rfc3339(WallTime{} + began));
   const auto cancel = procedures::command_for("cancel", procedure);
   if (operation->excludes_others())
     return model::ProjectLock{
@@ -75,8 +74,8 @@ std::optional<model::ProjectLock> project_lock(const model::StateView& view, con
   const auto guarded = with_dependencies(*job, busy);
   return model::ProjectLock{
       .operation = operation->id,
-      .reason = fmt::format("{}, which runs the one-time service {}", holder, fmt::join(busy, ", ")),
-      .remedy = fmt::format(
+      .reason = std::format("{}, which runs the one-time service {}", holder, join(busy, ", ")),
+      .remedy = std::format(
           "If it hangs, read `nomad compose {}-p {} logs {}`. `{}` releases the lock; the next update then "
           "kills the service, so check first that it can be interrupted.",
           project.ns == "default" ? "" : "-namespace " + project.ns + " ", project.id.text, *busy.begin(),

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/git/model/names.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/limits/git.h"
 #include "core/base/text/ascii.h"
@@ -59,7 +58,7 @@ Status check_volume_pattern(const std::string& pattern) {
 
 Status check_memory(std::string_view whose, std::uint64_t mb) {
   if (mb >= limits::kGitMemoryMbMin && mb <= limits::kGitMemoryMbMax) return ok_status();
-  return invalid(fmt::format("the memory of {} must be from {} to {} MB", whose, limits::kGitMemoryMbMin,
+  return invalid(std::format("the memory of {} must be from {} to {} MB", whose, limits::kGitMemoryMbMin,
                              limits::kGitMemoryMbMax));
 }
 
@@ -70,7 +69,7 @@ Status check_previews(const PreviewSettings& previews) {
   if (previews.branches.empty() || has_blank(previews.branches))
     return invalid("the branches of previews must be patterns like feature/*,fix/*");
   if (previews.most == 0 || previews.most > limits::kPreviewsMax)
-    return invalid(fmt::format("the number of previews must be from 1 to {}", limits::kPreviewsMax));
+    return invalid(std::format("the number of previews must be from 1 to {}", limits::kPreviewsMax));
   if (previews.ttl <= Duration::zero() || previews.ttl > 24h * 3650)
     return invalid("the time for which a preview lasts must be above 0, and at most ten years");
   return check_memory("a preview", previews.memory_mb);
@@ -114,7 +113,7 @@ std::string name_after_url(std::string_view url) {
 
 Status check_name(std::string_view name) {
   if (!name.empty() && name == hyphenated(name, limits::kGitNameBytesMax)) return ok_status();
-  return invalid(fmt::format("the name must have 1 to {} small letters, digits and single hyphens, unlike {}",
+  return invalid(std::format("the name must have 1 to {} small letters, digits and single hyphens, unlike {}",
                              limits::kGitNameBytesMax, quoted(name)));
 }
 
@@ -177,7 +176,7 @@ std::string label_of(std::string_view branch, bool distinct) {
 }
 
 std::string preview_name(std::string_view source, std::string_view label) {
-  return fmt::format("{}--{}", source, label);
+  return std::format("{}--{}", source, label);
 }
 
 std::string preview_host(const PreviewRules& rules, std::size_t index) {
@@ -188,25 +187,25 @@ std::string preview_volume(const std::string& volume, const std::string& source,
   return project + (volume.starts_with(source + "_") ? volume.substr(source.size()) : "_" + volume);
 }
 
-std::string poll_job_id(std::string_view source) { return fmt::format("{}.poll", source); }
+std::string poll_job_id(std::string_view source) { return std::format("{}.poll", source); }
 
 std::string run_job_id(std::string_view source, const Target& target) {
-  return target.is_preview() ? fmt::format("{}.preview.{}", source, target.label)
-                             : fmt::format("{}.deploy", source);
+  return target.is_preview() ? std::format("{}.preview.{}", source, target.label)
+                             : std::format("{}.deploy", source);
 }
 
 std::string poll_policy_name(std::string_view source) {
-  return fmt::format("{}-poll-{}", kNamespace, source);
+  return std::format("{}-poll-{}", kNamespace, source);
 }
 std::string run_policy_name(std::string_view project) {
-  return fmt::format("{}-deploy-{}", kNamespace, project);
+  return std::format("{}-deploy-{}", kNamespace, project);
 }
 
 model::VariableKey key_variable(std::string_view source) {
-  return {kNamespace, fmt::format("git/{}/key", source)};
+  return {kNamespace, std::format("git/{}/key", source)};
 }
 model::VariableKey token_variable(std::string_view source) {
-  return {kNamespace, fmt::format("git/{}/token", source)};
+  return {kNamespace, std::format("git/{}/token", source)};
 }
 
 }  // namespace core::git

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/git/previews/project.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <map>
 
 #include "core/base/limits/git.h"
@@ -86,7 +85,7 @@ class PreviewMaker {
     for (const auto* key : {"external", "driver", "driver_opts"}) volume.take(key);
     for (const auto key : kCopyKeys)
       if (const auto taken = volume.take(key); !taken.is_null())
-        warn(taken, fmt::format("volumes.{}.{}", volume.key, key), kLeftOut);
+        warn(taken, std::format("volumes.{}.{}", volume.key, key), kLeftOut);
   }
 
   void leave_node(Node& service) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 // Explains that a group cannot be placed because it and a proxy ask for the same port.
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <format>
 
 #include "core/health/feature_table.h"
 #include "core/model/job/ingress.h"
@@ -33,8 +33,8 @@ std::string ingress_collision(const model::StateView& view, const model::Job& jo
     for (const auto& theirs : other->groups)
       if (const auto port = shared_static_port(group, theirs); port != 0 && out.empty())
         out = is_proxy
-                  ? fmt::format("; job {} in namespace {} has port {}", other->id.text, other->ns, port)
-                  : fmt::format(
+                  ? std::format("; job {} in namespace {} has port {}", other->id.text, other->ns, port)
+                  : std::format(
                         "; the ingress has port {} on its nodes: give the service an ingress block instead",
                         port);
   };
@@ -46,7 +46,7 @@ std::string ingress_collision(const model::StateView& view, const model::Job& jo
   look_at(view.job({ns, {"proxy"}}));
   for (const auto& network : group.networks)
     for (const auto& port : network.reserved_ports)
-      look_at(view.job({ns, {fmt::format("tcp-{}", port.value)}}));
+      look_at(view.job({ns, {std::format("tcp-{}", port.value)}}));
   return out;
 }
 

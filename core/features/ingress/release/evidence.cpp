@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/release/evidence.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
+#include <format>
 
 namespace core::ingress {
 namespace {
@@ -25,7 +24,7 @@ std::string outcome_text(const ProbeResult& result) {
   if (result.end == ProbeEnd::broke_off) return "breaks off";
   if (result.end == ProbeEnd::timed_out) return "hangs for " + format_duration(kProbeTimeout);
   if (result.end == ProbeEnd::redirect_loop) return "redirects in a loop";
-  return fmt::format("gets {} in {} ms", result.status, result.took / 1ms);
+  return std::format("gets {} in {} ms", result.status, result.took / 1ms);
 }
 
 std::optional<FindingKind> kind_of_fault(const ProbeResult& result, const ProbeResult& old) {
@@ -71,7 +70,7 @@ std::optional<ProbeFault> worst_fault(const ProbeResults& results, const ProbeRe
     const auto kind = same == old.end() ? std::nullopt : kind_of_fault(result, *same);
     if (!kind || (out && out->kind >= *kind)) continue;
     out = {*kind, result.end == ProbeEnd::unreachable || result.status == 502 || result.status == 503,
-           fmt::format("GET {} {} at the new instance, and {} at the old one", result.name,
+           std::format("GET {} {} at the new instance, and {} at the old one", result.name,
                        outcome_text(result), outcome_text(*same))};
   }
   return out;
@@ -91,7 +90,7 @@ bool CountedEvidence::is_proof(Part part, std::uint64_t at_least) const {
 
 std::string CountedEvidence::describe(Part part, std::string_view did) const {
   const auto old = sum_of(beside, earlier);
-  return fmt::format("{} of {} requests of visitors {} at the new instances, and {} of {} at the old ones",
+  return std::format("{} of {} requests of visitors {} at the new instances, and {} of {} at the old ones",
                      fresh.*part, fresh.requests, did, old.*part, old.requests);
 }
 

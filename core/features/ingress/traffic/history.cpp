@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/traffic/history.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/base/limits/ingress.h"
 #include "core/features/ingress/traffic/paths.h"
@@ -19,7 +19,7 @@ constexpr double kErrorShare = 0.1, kRareErrorShare = 0.03, kMajority = 0.5, kPa
                  kNearlyAll = 0.9;
 constexpr std::size_t kFewPaths = 3, kOpenFaults = 8, kStoredPaths = 32;
 
-std::string path_key(const std::string& name) { return fmt::format("{:08x}", short_digest(name)); }
+std::string path_key(const std::string& name) { return std::format("{:08x}", short_digest(name)); }
 
 // The paths of a sample. Requests that the access log lacks become the unnamed path. Their visitors are not
 // known, and count as several.
@@ -56,7 +56,7 @@ std::string slow_times(const TrafficTrack& track) {
   auto bound = usage::kLatencyBounds.size() - 1;
   while (bound > 0 && 2 * slower_than(traffic, bound) < track.tally().hurt(Symptom::slow)) --bound;
   const auto usual = track.usual.good.percentile(kMajority);
-  return fmt::format("over {:g}s{}", usage::kLatencyBounds[bound],
+  return std::format("over {:g}s{}", usage::kLatencyBounds[bound],
                      usual.empty() ? "" : " instead of " + usual);
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/ingress/traffic/wording.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <format>
 
 #include "core/base/limits.h"
+#include "core/base/text/join.h"
 #include "core/health/problems.h"
 #include "core/model/alloc/stopping/stopped_groups.h"
 #include "core/model/job/properties.h"
@@ -55,13 +55,13 @@ class Advice {
     if (!good || !about_.job || *good >= about_.job->version ||
         about_.job->version - *good >= limits::kJobVersionsKept)
       return {};
-    return fmt::format("{}, or go back to version {}, which undoes no migration: nomad job revert {} {}",
+    return std::format("{}, or go back to version {}, which undoes no migration: nomad job revert {} {}",
                        correct(), *good, job_, *good);
   }
 
  private:
   std::string compose(const char* verb) const {
-    return fmt::format("nomad compose {} {}-p {}", verb,
+    return std::format("nomad compose {} {}-p {}", verb,
                        about_.key.ns == "default" ? "" : "-namespace " + about_.key.ns + " ",
                        health::as_shell_word(about_.key.job));
   }
@@ -122,8 +122,8 @@ ProblemTexts fault_texts(const TroubledRoute& about, const std::vector<RouteFaul
   std::vector<std::string> paths;
   for (const auto& one : faults)
     if (one.symptom == fault.symptom && !one.path.empty() && paths.size() < kNamed) paths.push_back(one.path);
-  out.detail = fault.path.empty() ? fmt::format("{} requests {}", fault.most ? "most" : "some", out.detail)
-                                  : fmt::format("requests for {} {}", fmt::join(paths, ", "), out.detail);
+  out.detail = fault.path.empty() ? std::format("{} requests {}", fault.most ? "most" : "some", out.detail)
+                                  : std::format("requests for {} {}", join(paths, ", "), out.detail);
   out.remedy += advice.logs();
   out.critical = fault.is_critical();
   if (about.route != nullptr && about.route->instances.contains(fault.instance)) {
@@ -136,7 +136,7 @@ ProblemTexts fault_texts(const TroubledRoute& about, const std::vector<RouteFaul
         "Read its output, and replace it: nomad alloc stop " + health::job_argument({about.key.ns, {id}});
   }
   if (fault.good_version && fault.version) {
-    out.detail += fmt::format("; it began with version {}", *fault.version);
+    out.detail += std::format("; it began with version {}", *fault.version);
     if (const auto revert = advice.revert(fault.good_version); !revert.empty())
       out.remedy = "Its output is in `" + advice.logs() + "`. " + revert;
   }
@@ -156,11 +156,11 @@ ProblemTexts missing_texts(const TroubledRoute& about) {
     return {what, start + "the job no longer exists", intended + "Otherwise deploy it again.", false};
   if (about.job->stop) return {what, start + "the job is stopped", intended + advice.start_job(), false};
   auto detail =
-      fmt::format("{}version {} of the job has dropped this URL", start, about.memory->loss->version);
+      std::format("{}version {} of the job has dropped this URL", start, about.memory->loss->version);
   if (auto urls = urls_of(*about.job); !urls.empty()) {
     const bool more = urls.size() > 3;
     if (more) urls.resize(3);
-    detail += fmt::format("; the job has {}{}", fmt::join(urls, ", "), more ? " and others" : "");
+    detail += std::format("; the job has {}{}", join(urls, ", "), more ? " and others" : "");
   }
   const auto revert = advice.revert(about.memory->versions.current);
   return {what, std::move(detail),
@@ -185,7 +185,7 @@ ProblemTexts problem_texts(const TroubledRoute& about, const TrafficJudge::Verdi
                   advice.logs()};
     case route_stopped:
       return {"its service is stopped",
-              fmt::format("visitors still come, and get {}: {}", about.route != nullptr ? 503 : 404,
+              std::format("visitors still come, and get {}: {}", about.route != nullptr ? 503 : 404,
                           advice.stopped_group()),
               advice.start_group()};
     case route_missing:

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/maintenance/server/fitness.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/limits/maintenance.h"
@@ -126,14 +125,14 @@ std::string check_recovered(const model::StateView& view, const Servers& servers
   if (auto amiss = check_servers(servers); !amiss.empty()) return amiss;
   if (const auto voters = std::ranges::count(servers, true, &ServerState::voter);
       voters < campaign.baseline.voters)
-    return fmt::format("only {} of {} servers vote", voters, campaign.baseline.voters);
+    return std::format("only {} of {} servers vote", voters, campaign.baseline.voters);
   for (const auto& machine : campaign.current)
     if (!machine.node.empty() && !is_ready(view, machine.node))
       return "node " + machine.name + " is not ready";
   for (const auto& before : campaign.baseline.jobs)
     if (const auto wanted = instances_wanted(view, before), now = working_instances(view, before.job);
         now < wanted)
-      return fmt::format("job {} has {} of its {} healthy instances", before.job.id.text, now, wanted);
+      return std::format("job {} has {} of its {} healthy instances", before.job.id.text, now, wanted);
   for (const auto& name : campaign.baseline.volumes)
     if (const auto* volume = view.get<model::DynamicHostVolume>(name);
         volume != nullptr && volume->standby && !has_current_standby(view, *volume))

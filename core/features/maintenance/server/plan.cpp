@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/maintenance/server/plan.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/limits/maintenance.h"
@@ -45,7 +44,7 @@ std::string why_left_out(const model::StateView& view, const Servers& servers, c
   if (request.reboots)
     return request.only_required && !machine.reboot_required ? "it asks for no reboot" : "";
   if (!machine.obstacle.empty() || request.file_for(machine) != nullptr) return machine.obstacle;
-  return fmt::format("it needs the {} for {}", machine.packaged ? "package" : "single program",
+  return std::format("it needs the {} for {}", machine.packaged ? "package" : "single program",
                      machine.architecture);
 }
 
@@ -144,7 +143,7 @@ Result<Plan> make_plan(const model::StateView& view, const Servers& servers, con
           Errc::conflict,
           other->stage == Stage::stopped
               ? "an upgrade is stopped: let it go on, or run `nomad cluster upgrade -undo`"
-              : fmt::format("the {0} of the cluster is under way: `nomad cluster {0} -follow` shows it",
+              : std::format("the {0} of the cluster is under way: `nomad cluster {0} -follow` shows it",
                             other->noun())};
   }
   for (auto& row : rows_for(view, servers, request)) {
@@ -180,7 +179,7 @@ Result<Plan> plan_in_detail(const model::StateView& view, const Servers& servers
   if (plan.machines.size() > limits::kRebootsDetailedMax &&
       plan.machines[limits::kRebootsDetailedMax].left_out.empty())
     plan.warnings.push_back(
-        fmt::format("Services are listed only for the first {} machines.", limits::kRebootsDetailedMax));
+        std::format("Services are listed only for the first {} machines.", limits::kRebootsDetailedMax));
   std::set<std::string> hosts;
   view.each_record_in({.prefix = ingress::kClaimRecords}, [&](const model::RecordPtr& record) {
     if (const auto* claim = model::contents_of<ingress::Claim>(*record))

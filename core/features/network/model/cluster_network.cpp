@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/model/cluster_network.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
@@ -52,11 +51,11 @@ Result<Ipv4Range> network_range(std::string_view text) {
     return invalid(core::quoted(text) +
                    " is not an IPv4 range that begins with its first address, such as 10.64.0.0/12");
   if (range->prefix < limits::kNetworkPrefixMin || range->prefix > limits::kNetworkPrefixMax)
-    return invalid(fmt::format("the range {} must have a size from /{} to /{}", range->text(),
+    return invalid(std::format("the range {} must have a size from /{} to /{}", range->text(),
                                limits::kNetworkPrefixMin, limits::kNetworkPrefixMax));
   for (const char* special : {"0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3"})
     if (const auto other = Ipv4Range::parse(special); other && other->overlaps(*range))
-      return invalid(fmt::format("the range {} overlaps {}, which is reserved", range->text(), special));
+      return invalid(std::format("the range {} overlaps {}, which is reserved", range->text(), special));
   return *range;
 }
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/model/reach.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/limits/cluster_network.h"
 #include "core/base/text/ascii.h"
@@ -43,7 +42,7 @@ std::string losses_text(const std::map<NodeId, int>& percents) {
   std::size_t named = 0;
   for (const auto& [node, percent] : percents)
     if (++named <= limits::kUnreachableNamedMax)
-      out += fmt::format("{}{}={}", out.empty() ? "" : ",", node.text, percent);
+      out += std::format("{}{}={}", out.empty() ? "" : ",", node.text, percent);
   return out;
 }
 
@@ -70,7 +69,7 @@ std::string peer_text(const StateView& view, const Node& node) {
   const auto first = peer && !peer->endpoints.empty() ? UdpEndpoint::parse(peer->endpoints[0]) : std::nullopt;
   if (!first) return node.name;
   const auto nat = UdpEndpoint::parse(peer->seen);
-  return fmt::format("{} ({}{}, UDP port {})", node.name, first->ip, nat ? " behind " + nat->ip : "",
+  return std::format("{} ({}{}, UDP port {})", node.name, first->ip, nat ? " behind " + nat->ip : "",
                      first->port);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/model/routes.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/base/limits/cluster_network.h"
 #include "core/features/network/model/cluster_network.h"
@@ -14,7 +14,7 @@ Status check_routes(const Ipv4Range& range, const HostRoutes& routes) {
     // VPNs override the default route with a few very large ones.
     if (to && to->prefix >= limits::kNetworkPrefixMin && to->overlaps(range) &&
         !route.device.starts_with("nomad-"))
-      return invalid(fmt::format("the range {} overlaps the route to {}{}", range.text(), route.to,
+      return invalid(std::format("the range {} overlaps the route to {}{}", range.text(), route.to,
                                  route.device.empty() ? "" : " on " + route.device));
   }
   return ok_status();

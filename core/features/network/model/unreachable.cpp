@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/model/unreachable.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/limits.h"
+#include "core/base/text/join.h"
 #include "core/features/network/model/reach.h"
 #include "core/model/settings/cluster_level.h"
 
@@ -33,18 +32,18 @@ std::optional<Suspicion> unreachable_problem(const model::StateView& view, const
   }
   used = used && model::runs_network_groups(view, node.id);
   return Suspicion{
-      identified({.kind = ObjectKind::node,
-                  .name = node.name,
-                  .object_id = node.id.text,
-                  .severity = used ? Severity::critical : Severity::warning,
-                  .cause = CauseKind::unreachable,
-                  .summary = fmt::format("node {} cannot reach {} in the cluster network", node.name,
-                                         fmt::join(names, ", ")),
-                  .detail = fmt::format("{} gets no WireGuard packets from {}", model::peer_text(view, node),
-                                        fmt::join(places, ", ")),
-                  .remedy =
-                      "Allow that UDP port in the firewalls between them, also the provider's. If both are "
-                      "behind NAT, forward the port to one of them."}),
+      identified(
+          {.kind = ObjectKind::node,
+           .name = node.name,
+           .object_id = node.id.text,
+           .severity = used ? Severity::critical : Severity::warning,
+           .cause = CauseKind::unreachable,
+           .summary =
+               std::format("node {} cannot reach {} in the cluster network", node.name, join(names, ", ")),
+           .detail = std::format("{} gets no WireGuard packets from {}", model::peer_text(view, node),
+                                 join(places, ", ")),
+           .remedy = "Allow that UDP port in the firewalls between them, also the provider's. If both are "
+                     "behind NAT, forward the port to one of them."}),
       mutual ? Duration{} : kOneSidedWait};
 }
 
@@ -57,7 +56,7 @@ std::optional<Suspicion> packet_loss_problem(const model::StateView& view, const
     if (mutual && other->name < node.name) continue;
     leads = leads || node.name < other->name;
     names.push_back(other->name);
-    shares.push_back(fmt::format("about {} % of its probes to {}", percent, model::peer_text(view, *other)));
+    shares.push_back(std::format("about {} % of its probes to {}", percent, model::peer_text(view, *other)));
   }
   if (names.empty() || model::cluster_level(view) < kLevel6) return std::nullopt;
   return Suspicion{
@@ -66,10 +65,10 @@ std::optional<Suspicion> packet_loss_problem(const model::StateView& view, const
            .name = node.name,
            .object_id = node.id.text,
            .cause = CauseKind::packet_loss,
-           .summary = fmt::format("node {} loses packets to {} in the cluster network", node.name,
-                                  fmt::join(names, ", ")),
-           .detail = fmt::format("{} gets no answer to {}", model::peer_text(view, node),
-                                 fmt::join(shares, ", and ")),
+           .summary = std::format("node {} loses packets to {} in the cluster network", node.name,
+                                  join(names, ", ")),
+           .detail =
+               std::format("{} gets no answer to {}", model::peer_text(view, node), join(shares, ", and ")),
            .remedy =
                "Check the load and the network between them; `mtr` to the other's address shows where "
                "packets are lost. A node on all lossy links is the likely cause: nomad network status"}),
@@ -91,7 +90,7 @@ std::vector<std::string> unreachable_pairs(const model::StateView& view, const m
     const auto add = [&](const model::Node& other, const char* fault) {
       if ((own.contains(node->id) || own.contains(other.id)) && out.size() < limits::kHealthCausesMax &&
           told.emplace(std::min(node->id, other.id), std::max(node->id, other.id)).second)
-        out.push_back(fmt::format("in the cluster network, node {} {} node {}", model::peer_text(view, *node),
+        out.push_back(std::format("in the cluster network, node {} {} node {}", model::peer_text(view, *node),
                                   fault, model::peer_text(view, other)));
     };
     for (const auto& other : model::unreachable_from(view, *node)) add(*other, "cannot reach");

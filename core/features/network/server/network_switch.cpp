@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-#include <fmt/format.h>
 
 #include <algorithm>
+#include <format>
 
 #include "core/features/network/server/network_command.h"
 #include "core/model/network/modes.h"
@@ -24,7 +24,7 @@ Status check_network_unused(const model::StateView& view) {
   view.each_job([&](const model::JobPtr& job) {
     if (user.empty() && !job->stop && job->status != model::JobStatus::dead &&
         std::ranges::any_of(job->groups, joins))
-      user = fmt::format("job {} in namespace {}", core::quoted(job->id.text), core::quoted(job->ns));
+      user = std::format("job {} in namespace {}", core::quoted(job->id.text), core::quoted(job->ns));
   });
   view.each_node([&](const model::NodePtr& node) {
     if (!user.empty() || node->away()) return;
@@ -63,7 +63,7 @@ Result<model::ClusterNetwork> switched_network(const SwitchNetwork& command, con
   if (!range.ok()) return range.error();
   std::size_t nodes = view.node_count();
   if (nodes > model::subnet_count(*range))
-    return invalid(fmt::format("the range {} has subnets for {} nodes, and the cluster has {}", range->text(),
+    return invalid(std::format("the range {} has subnets for {} nodes, and the cluster has {}", range->text(),
                                model::subnet_count(*range), nodes));
   return model::ClusterNetwork{true, range->text()};
 }

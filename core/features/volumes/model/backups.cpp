@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/backups.h"
 
-#include <fmt/format.h>
-
+#include <format>
 #include <set>
 
 #include "core/base/text/ascii.h"
@@ -22,7 +21,7 @@ std::string as_repository_part(std::string_view name) {
   for (const char c : name) {
     const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                        c == '-' || c == '_' || (c == '.' && !out.empty());
-    out += plain ? std::string(1, c) : fmt::format("~{:02x}", static_cast<unsigned char>(c));
+    out += plain ? std::string(1, c) : std::format("~{:02x}", static_cast<unsigned char>(c));
   }
   return out;
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/copy_list.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/digests/digest.h"
 #include "core/features/volumes/model/backups.h"
@@ -125,7 +124,7 @@ class CopyLister {
       copy.before = snapshot.before;
       copy.replaced = snapshot.time.at <= restored_;
       if (const auto& mark = snapshot.before)
-        copy.note = fmt::format("before version {} of job {}", mark->version, mark->job.text);
+        copy.note = std::format("before version {} of job {}", mark->version, mark->job.text);
       if (!copy.replaced) continue;
       // Only the owner knows which of them the volume was taken back to.
       copy.name += " from before the volume's last restore";

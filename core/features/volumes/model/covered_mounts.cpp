@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/covered_mounts.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/model/volume/own_volumes.h"
@@ -52,7 +51,7 @@ std::vector<std::string> paths_left_out(const Job& job, const StateView& view, c
     const bool in_backups = !wanted.files || has.files || has.dump;
     if (in_backups && (!wanted.snapshots || has.snapshots)) return;
     out.insert(
-        fmt::format("The {} of volume {} lack {} of task {}, which is another volume. If its data matters, "
+        std::format("The {} of volume {} lack {} of task {}, which is another volume. If its data matters, "
                     "protect that volume too, or mount {} there.",
                     in_backups ? "snapshots" : "backups", quoted(name), inner.destination, quoted(task.name),
                     quoted(name)));

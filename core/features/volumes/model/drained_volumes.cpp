@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/drained_volumes.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/features/volumes/model/copies.h"
 
@@ -20,7 +19,7 @@ std::string drained_volumes_remedy(const model::StateView& view, const model::Jo
         std::ranges::none_of(groups,
                              [&](const auto* group) { return has_data_in(view, job, *group, volume); }))
       return;
-    out = fmt::format(
+    out = std::format(
         "Volume {} is on node {}, which takes no work. Move the volume with `{} NODE`, or let the node take "
         "work again: nomad node {} {}",
         volume.name, node->name, model::volume_command("move", volume.ns, volume.id),

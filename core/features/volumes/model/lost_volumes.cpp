@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/lost_volumes.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 #include <set>
 
 #include "core/base/limits/lost_machines.h"
+#include "core/base/text/join.h"
 #include "core/features/volumes/model/backups.h"
 #include "core/features/volumes/model/copy_list.h"
 #include "core/features/volumes/model/split_volumes.h"
@@ -43,7 +42,7 @@ std::pair<std::string, std::string> way_out(const model::StateView& view,
                                             const model::DynamicHostVolume& volume) {
   const auto node = view.node(volume.node);
   const auto where =
-      fmt::format("Volume {} is on {}", volume.name, node ? "node " + node->name : "a node that is gone");
+      std::format("Volume {} is on {}", volume.name, node ? "node " + node->name : "a node that is gone");
   if (const auto copies = model::spare_copies_of(view, volume); !copies.empty()) {
     auto text = where + ", and its newest copy is " + as_spare(copies.front()).text() + ". ";
     if (const auto holder = view.node(copies.front().node); holder && holder->away())
@@ -83,7 +82,7 @@ std::string lost_volumes_remedy(const model::StateView& view, const model::Job& 
         is_unwritten_volume(view, volume))
       return;
     if (const auto* standby = model::standby_of(view, volume); standby != nullptr && standby->is_fenced()) {
-      under_way = fmt::format("Wait: the failover of {} to node {} is under way.", standby->label(),
+      under_way = std::format("Wait: the failover of {} to node {} is under way.", standby->label(),
                               standby->failover->to);
       return;
     }
@@ -93,10 +92,10 @@ std::string lost_volumes_remedy(const model::StateView& view, const model::Job& 
     commands.insert(std::move(command));
   });
   if (count == 0) return under_way;
-  if (count > limits::kLostVolumesNamedMax) out += fmt::format("There are {} such volumes. ", count);
-  return fmt::format(
+  if (count > limits::kLostVolumesNamedMax) out += std::format("There are {} such volumes. ", count);
+  return std::format(
       "{}Bring the volume's machine back. If it is lost, make sure that it is off, and run: {}", out,
-      fmt::join(commands, "; "));
+      join(commands, "; "));
 }
 
 }  // namespace core::health

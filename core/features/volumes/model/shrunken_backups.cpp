@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/shrunken_backups.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/text/size.h"
 
@@ -11,7 +10,7 @@ namespace core::model {
 
 std::string Shrink::text() const {
   const auto time = WallTime{} + std::chrono::floor<std::chrono::seconds>(larger.time.at - WallTime{});
-  return fmt::format("backup {} has only {}, but backup {} of {} has {}", smaller.id.substr(0, 8),
+  return std::format("backup {} has only {}, but backup {} of {} has {}", smaller.id.substr(0, 8),
                      format_size(smaller.bytes), larger.id.substr(0, 8), format_rfc3339(time),
                      format_size(larger.bytes));
 }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/volumes/model/split_volumes.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/limits/lost_machines.h"
+#include "core/base/text/join.h"
 #include "core/features/volumes/model/backups.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/volume_history.h"
@@ -41,8 +40,8 @@ std::string split_among(const GroupVolumes& all, const model::Job& job, const mo
     commands.push_back(model::volume_command("move", other->ns, other->id) + " " + node.id.text.substr(0, 8));
   }
   if (names.empty()) return {};
-  return fmt::format("group {} of job {} runs only once node {} has {} beside {}: {}", group.name,
-                     job.id.text, node.name, fmt::join(names, ", "), volume.name, fmt::join(commands, "; "));
+  return std::format("group {} of job {} runs only once node {} has {} beside {}: {}", group.name,
+                     job.id.text, node.name, join(names, ", "), volume.name, join(commands, "; "));
 }
 
 }  // namespace

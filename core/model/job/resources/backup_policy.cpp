@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/model/job/resources/backup_policy.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/limits/volume_backups.h"
 #include "core/model/access/variable.h"
@@ -52,13 +51,13 @@ Result<BackupPlace> s3_place(std::string_view rest) {
 Status check_backup_command(std::string_view key, const std::vector<std::string>& words) {
   std::size_t bytes = 0;
   for (const auto& word : words) {
-    if (word.find('\0') != word.npos) return invalid(fmt::format("backup: {} has a zero byte", key));
+    if (word.find('\0') != word.npos) return invalid(std::format("backup: {} has a zero byte", key));
     bytes += word.size() + 1;
   }
   if (!words.empty() && words.front().empty())
-    return invalid(fmt::format("backup: {} names no program", key));
+    return invalid(std::format("backup: {} names no program", key));
   if (bytes > limits::kBackupCommandBytesMax)
-    return invalid(fmt::format("backup: {} is longer than {} bytes", key, limits::kBackupCommandBytesMax));
+    return invalid(std::format("backup: {} is longer than {} bytes", key, limits::kBackupCommandBytesMax));
   return ok_status();
 }
 
@@ -66,10 +65,10 @@ Status check_backup_command(std::string_view key, const std::vector<std::string>
 
 Result<BackupPlace> parse_backup_place(std::string_view to) {
   if (to.size() > limits::kBackupPlaceBytesMax)
-    return invalid(fmt::format("is longer than {} bytes", limits::kBackupPlaceBytesMax));
+    return invalid(std::format("is longer than {} bytes", limits::kBackupPlaceBytesMax));
   while (to.ends_with('/')) to.remove_suffix(1);
   if (to.starts_with("s3:") && to.find('@') != to.npos)
-    return invalid(fmt::format("must not contain credentials: put them into the variable {}",
+    return invalid(std::format("must not contain credentials: put them into the variable {}",
                                quoted(kBackupCredentials)));
   if (to.starts_with("s3:")) return s3_place(to.substr(3));
   if (!to.starts_with('/')) return invalid(kPlaceForms);
@@ -84,7 +83,7 @@ Status validate(const BackupPolicy& policy, bool in_job) {
   if (policy.every < limits::kVolumeBackupEveryMin) return invalid("backup: every must be at least 1s");
   if (policy.every > 10 * limits::kYear) return invalid("backup: every must be at most ten years");
   if (policy.keep < 1 || policy.keep > limits::kVolumeBackupsKeptMax)
-    return invalid(fmt::format("backup: keep must be from 1 to {}", limits::kVolumeBackupsKeptMax));
+    return invalid(std::format("backup: keep must be from 1 to {}", limits::kVolumeBackupsKeptMax));
   TRY(check_backup_command("command", policy.command));
   TRY(check_backup_command("restore_command", policy.restore_command));
   if (policy.task.size() > limits::kIdBytesMax) return invalid("backup: task is too long for a task's name");
@@ -93,7 +92,7 @@ Status validate(const BackupPolicy& policy, bool in_job) {
   const auto& variable = policy.credentials;
   if (!variable.empty() && (!(variable + "/").starts_with(std::string(kBackupCredentials) + "/") ||
                             !check_variable_path(variable).ok()))
-    return invalid(fmt::format("backup: credentials must be the variable {}, or one below it",
+    return invalid(std::format("backup: credentials must be the variable {}, or one below it",
                                quoted(kBackupCredentials)));
   if (in_job && policy.by_operator) return invalid("backup: a job cannot set ByOperator");
   return ok_status();

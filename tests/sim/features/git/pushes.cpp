@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/features/git/pushes.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/git/jobs.h"
 #include "core/features/git/model/order.h"
@@ -70,7 +70,7 @@ class PushHistory {
 
   const core::git::Source* source() const { return view_ ? view_->get<core::git::Source>("shop") : nullptr; }
   core::git::Commit next_commit() {
-    return {fmt::format("{:040x}", ++commits_), world_.rng().chance(400) ? "bad" : "good"};
+    return {std::format("{:040x}", ++commits_), world_.rng().chance(400) ? "bad" : "good"};
   }
 
   void follow(const core::server::Applied& applied) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/sim/features/maintenance/maintained.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/maintenance/server/commands.h"
 #include "core/features/maintenance/server/orders.h"
@@ -13,7 +13,7 @@ namespace cm = core::maintenance;
 
 cm::ProgramFile file_of_build(int build) {
   return {.name = std::to_string(build),
-          .digest = fmt::format("{:064}", build),
+          .digest = std::format("{:064}", build),
           .bytes = 1,
           .architecture = "amd64"};
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
-#include <fmt/format.h>
 
 #include <catch2/catch.hpp>
+#include <format>
 #include <fstream>
 #include <future>
 #include <thread>
@@ -16,7 +16,7 @@ TEST_CASE("job run -detach fails for an earlier deployment, but not for its own 
   // The version has index 10, and its deployment 11. A later request repeats an unchanged job.
   const auto [request_index, code] = GENERATE(table<int, int>({{10, 0}, {20, 1}}));
   const auto registered =
-      fmt::format(R"({{"EvalID":"e","JobModifyIndex":10,"EvalCreateIndex":{}}})", request_index);
+      std::format(R"({{"EvalID":"e","JobModifyIndex":10,"EvalCreateIndex":{}}})", request_index);
   constexpr const char* kFailed =
       R"([{"ID":"d","Status":"failed","JobSpecModifyIndex":10,"CreateIndex":11}])";
   std::promise<int> port;

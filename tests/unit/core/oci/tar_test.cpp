@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
+#include <format>
+
 #include "core/oci/tar.h"
 
-#include <fmt/format.h>
 #include <catch2/catch.hpp>
 
 #include "core/oci/challenge.h"
@@ -17,18 +18,18 @@ std::string tar_member(const std::string& name, char type, std::string content, 
   std::string header(512, '\0');
   const auto put = [&](std::size_t at, const std::string& text) { header.replace(at, text.size(), text); };
   put(0, name);
-  put(124, fmt::format("{:o}", content.size()));
+  put(124, std::format("{:o}", content.size()));
   put(148, std::string(8, ' ') + type);
   unsigned sum = 0;
   for (const char c : header) sum += static_cast<unsigned char>(c);
-  put(148, fmt::format("{:06o}", sum) + '\0');
+  put(148, std::format("{:06o}", sum) + '\0');
   if (padded) content.resize((content.size() + 511) / 512 * 512);
   return header + content;
 }
 
 std::string pax_member(const std::vector<std::string>& records) {
   std::string text;
-  for (const auto& record : records) text += fmt::format("{} {}\n", record.size() + 4, record);
+  for (const auto& record : records) text += std::format("{} {}\n", record.size() + 4, record);
   return tar_member("pax", 'x', text);
 }
 

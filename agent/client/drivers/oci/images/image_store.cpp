@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/client/drivers/oci/images/image_store.h"
 
-#include <fmt/format.h>
-
 #include <csignal>
+#include <format>
 
 #include "agent/client/artifacts/confinement.h"
 #include "agent/client/drivers/oci/images/order.h"
@@ -97,7 +96,7 @@ class ImageStore::Pull final : public SetupStep {
       else if (!report->record.empty())
         done_(report->record);
       else
-        progress_(fmt::format("{} of {} MiB", report->bytes >> 20, report->total >> 20));
+        progress_(std::format("{} of {} MiB", report->bytes >> 20, report->total >> 20));
     }
   }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The text protocol of https://www.wireguard.com/xplatform/.
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -12,6 +11,7 @@
 #include <charconv>
 #include <csignal>
 #include <cstdlib>
+#include <format>
 
 #include "agent/client/networks/program.h"
 #include "agent/client/posix.h"
@@ -140,7 +140,7 @@ core::Result<cm::Device> read(const std::string& name) {
 core::Status change(const std::string& name, const DeviceChange& change) {
   std::string request = "set=1\n";
   if (!change.private_key.empty())
-    request += fmt::format("private_key={}\nlisten_port={}\n", key_as_hex(change.private_key), change.port);
+    request += std::format("private_key={}\nlisten_port={}\n", key_as_hex(change.private_key), change.port);
   for (const auto& peer : change.peers) {
     request += "public_key=" + key_as_hex(peer.key) + "\n";
     const auto subnet = core::model::Ipv4Range::parse(peer.subnet);
@@ -150,7 +150,7 @@ core::Status change(const std::string& name, const DeviceChange& change) {
     }
     if (const auto endpoint = core::model::UdpEndpoint::parse(peer.endpoint))
       request += "endpoint=" + endpoint->text() + "\n";
-    request += fmt::format("persistent_keepalive_interval={}\n", peer.keepalive);
+    request += std::format("persistent_keepalive_interval={}\n", peer.keepalive);
     request += "replace_allowed_ips=true\nallowed_ip=" + subnet->text() + "\n";
   }
   TRY(ask_daemon(name, request + "\n"));

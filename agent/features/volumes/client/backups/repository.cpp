@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/features/volumes/client/backups/repository.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 
 #include "agent/client/paths/beneath.h"
 #include "agent/client/posix.h"
 #include "core/base/text/ascii.h"
 #include "core/base/text/base64.h"
+#include "core/base/text/join.h"
 #include "core/features/volumes/client/backups/restic.h"
 #include "net/http/client/s3_object.h"
 #include "net/secure/sealed_box.h"
@@ -39,7 +39,7 @@ core::Result<net::http::S3Access> s3_access(const BackupOrder& order, const Back
       item("AWS_SESSION_TOKEN")};
   if (access.keys.id.empty() || access.keys.secret.empty())
     return core::invalid(
-        fmt::format("the credentials for S3 are missing: nomad var put {}{} AWS_ACCESS_KEY_ID=... "
+        std::format("the credentials for S3 are missing: nomad var put {}{} AWS_ACCESS_KEY_ID=... "
                     "AWS_SECRET_ACCESS_KEY=...",
                     order.volume.ns == "default" ? "" : "-namespace " + order.volume.ns + " ",
                     core::model::kBackupCredentials));
@@ -101,8 +101,8 @@ core::Status check_backup_directory(const BackupOrder& order, const std::string&
   if (!order.policy().by_operator && std::ranges::none_of(places.allowed, is_it))
     return core::Error{
         core::Errc::denied,
-        fmt::format("this node allows backups in {}, not in {}: add it to client.volume_backup_dirs",
-                    fmt::join(places.allowed, ", "), directory)};
+        std::format("this node allows backups in {}, not in {}: add it to client.volume_backup_dirs",
+                    core::join(places.allowed, ", "), directory)};
   const auto repository = resolved_folder(repository_directory(order));
   auto barred = places.reserved;
   barred.insert(barred.end(),

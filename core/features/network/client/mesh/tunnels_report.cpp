@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 // Derives the Link for the rest of the client, and the Report for the servers.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <format>
 
 #include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
+#include "core/base/text/join.h"
 #include "core/features/network/client/mesh/tunnels.h"
 #include "core/features/network/model/reach.h"
 
@@ -62,7 +62,7 @@ std::string Tunnels::obstacle() const {
   if (const auto routes = model::check_routes(range, host_->routes); !routes.ok())
     return routes.error().detail;
   if (!list_.subnet() && list_.peers().size() >= model::subnet_count(range))
-    return fmt::format("all {} subnets of the range {} are in use", model::subnet_count(range), range.text());
+    return std::format("all {} subnets of the range {} are in use", model::subnet_count(range), range.text());
   if (host_->wireguard == WireGuard::missing) return kWireGuardMissing;
   return failure_.empty() ? "" : "WireGuard cannot be set up: " + failure_;
 }
@@ -119,7 +119,7 @@ void Tunnels::publish() {
   const auto own = own_offer();
   say(model::kPeerKeyAttribute, self_.key);
   say(model::kPeerHostAttribute, self_.host);
-  say(model::kPeerEndpointsAttribute, fmt::format("{}", fmt::join(own.endpoints, ",")));
+  say(model::kPeerEndpointsAttribute, join(own.endpoints, ","));
   say(model::kPeerSeenAttribute, own.seen);
   say(model::kPeerMtuAttribute, std::to_string(link_.mtu));
   say(model::kPeerSubnetAttribute, subnet ? subnet->text() : "");
@@ -136,7 +136,7 @@ void Tunnels::publish() {
     if (ids.size() < limits::kUnreachableNamedMax) ids.push_back(node.text);
   if (!ids.empty())
     report_.unreachable = {.kind = model::ConditionKind::unreachable,
-                           .subject = fmt::format("{}", fmt::join(ids, ",")),
+                           .subject = join(ids, ","),
                            .detail = "it cannot reach some nodes of the cluster network"};
 }
 

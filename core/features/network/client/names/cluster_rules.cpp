@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/client/names/cluster_rules.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <format>
 
 #include "core/base/digests/digest.h"
+#include "core/base/text/join.h"
 #include "core/features/network/model/isolation.h"
 
 namespace core::client::firewall {
@@ -25,12 +25,12 @@ std::string nft_name(const char* prefix, const std::string& text) {
 
 std::string ports_match(const std::vector<std::int64_t>& ports) {
   const std::set<std::int64_t> distinct(ports.begin(), ports.end());
-  return ports.empty() ? "" : fmt::format(" {} th dport {{ {} }}", kWithPorts, fmt::join(distinct, ", "));
+  return ports.empty() ? "" : std::format(" {} th dport {{ {} }}", kWithPorts, join(distinct, ", "));
 }
 
 // Matches the address that any node has in the range. `field`: "saddr" or "daddr".
 std::string node_match(const ClusterSite& site, const char* field) {
-  return fmt::format("ip {0} {1} ip {0} & {2} == 0.0.0.1", field, site.range.text(),
+  return std::format("ip {0} {1} ip {0} & {2} == 0.0.0.1", field, site.range.text(),
                      ipv4_text(static_cast<model::Ipv4>(site.subnet.size() - 1)));
 }
 
@@ -44,14 +44,14 @@ class ClusterWriter {
         subnet_(rules.site.subnet.text()),
         own_(ipv4_text(rules.site.address())),
         tunnel_("\"" + (rules.site.device.empty() ? "lo" : rules.site.device) + "\""),
-        from_group_(fmt::format("iifgroup {}", kClusterInterfaceGroup)),
+        from_group_(std::format("iifgroup {}", kClusterInterfaceGroup)),
         from_node_(node_match(rules.site, "saddr")),
-        note_(fmt::format("{} update @{} {{ ip saddr . ip daddr . th dport }}", kWithPorts, kRefusedSet)) {}
+        note_(std::format("{} update @{} {{ ip saddr . ip daddr . th dport }}", kWithPorts, kRefusedSet)) {}
 
   ClusterPart take() {
     write_sets();
     chain("refuse", "",
-          {note_, fmt::format("ct mark set ct mark | {:#x}", kRefusedMark),
+          {note_, std::format("ct mark set ct mark | {:#x}", kRefusedMark),
            "reject with icmpx admin-prohibited"});
     write_admissions();
     write_names();
@@ -64,7 +64,7 @@ class ClusterWriter {
  private:
   using Texts = std::vector<std::string>;
   std::map<std::string, std::string>& declare(const char* kind, const std::string& name, const char* type) {
-    out_.text += fmt::format("  {} {} {{ {}; }}\n", kind, name, type);
+    out_.text += std::format("  {} {} {{ {}; }}\n", kind, name, type);
     return out_.elements[name];
   }
   void chain(const std::string& name, std::string_view hook, const Texts& rules) {
@@ -90,15 +90,15 @@ class ClusterWriter {
       if (group.internal) internal[ipv4_text(address)];
       if (group.isolated) isolated[ipv4_text(address)];
       if (!group.reaches_nodes) closed[ipv4_text(address)];
-      if (group.exempt_port != 0) exempt[fmt::format("{} . {}", ipv4_text(address), group.exempt_port)];
-      loops[fmt::format("{0} . {0}", ipv4_text(address))];
+      if (group.exempt_port != 0) exempt[std::format("{} . {}", ipv4_text(address), group.exempt_port)];
+      loops[std::format("{0} . {0}", ipv4_text(address))];
     }
     auto& nodes = declare("set", "node_addresses", "type ipv4_addr");
     for (const auto address : rules_.node_addresses) nodes[ipv4_text(address)];
     auto& ports = declare("set", "open_ports", "type inet_service");
     auto& places = declare("set", "open_places", "type ipv4_addr . inet_service");
     for (const auto& [address, port] : rules_.open_ports)
-      address == 0 ? ports[std::to_string(port)] : places[fmt::format("{} . {}", ipv4_text(address), port)];
+      address == 0 ? ports[std::to_string(port)] : places[std::format("{} . {}", ipv4_text(address), port)];
   }
 
   // Groups that admit the same share a chain.
@@ -111,7 +111,7 @@ class ClusterWriter {
         rules.push_back("ip saddr @" + nft_name("from_", one.audience) + ports_match(one.ports) + " accept");
       if (!group.ingress_ports.empty())
         rules.push_back(from_node_ + ports_match(group.ingress_ports) + " accept");
-      const auto name = nft_name("admit_", fmt::format("{}", fmt::join(rules, "\n")));
+      const auto name = nft_name("admit_", join(rules, "\n"));
       chains.emplace(name, std::move(rules));
       groups[ipv4_text(address)] = "jump " + name;
     }
@@ -126,12 +126,12 @@ class ClusterWriter {
   void write_picks(const std::set<std::size_t>& counts) {
     Texts choices;
     for (std::size_t i = 0; i < *counts.rbegin(); ++i) {
-      declare("map", fmt::format("backends_{}", i), "type ipv4_addr : ipv4_addr");
-      chain(fmt::format("to_backend_{}", i), "", {fmt::format("dnat ip to ip daddr map @backends_{}", i)});
-      choices.push_back(fmt::format("{0} : goto to_backend_{0}", i));
+      declare("map", std::format("backends_{}", i), "type ipv4_addr : ipv4_addr");
+      chain(std::format("to_backend_{}", i), "", {std::format("dnat ip to ip daddr map @backends_{}", i)});
+      choices.push_back(std::format("{0} : goto to_backend_{0}", i));
       if (counts.contains(i + 1))
-        chain(fmt::format("pick_{}", i + 1), "",
-              {fmt::format("numgen random mod {} vmap {{ {} }}", i + 1, fmt::join(choices, ", "))});
+        chain(std::format("pick_{}", i + 1), "",
+              {std::format("numgen random mod {} vmap {{ {} }}", i + 1, join(choices, ", "))});
     }
   }
 
@@ -147,21 +147,21 @@ class ClusterWriter {
         continue;
       }
       counts.insert(list.size());
-      names[text] = fmt::format("goto pick_{}", list.size());
+      names[text] = std::format("goto pick_{}", list.size());
       for (std::size_t i = 0; i < list.size(); ++i) {
-        out_.elements[fmt::format("backends_{}", i)][text] = ipv4_text(list[i]);
+        out_.elements[std::format("backends_{}", i)][text] = ipv4_text(list[i]);
         out_.translations.emplace(address, list[i]);
       }
     }
     write_picks(counts);
     Texts rules{from_group_ + " ip daddr vmap @names"};
     if (rules_.dns_port != 0)
-      rules.push_back(fmt::format("{0} ip daddr {1} {2} th dport 53 dnat ip to {1}:{3}", from_group_, own_,
+      rules.push_back(std::format("{0} ip daddr {1} {2} th dport 53 dnat ip to {1}:{3}", from_group_, own_,
                                   kWithPorts, rules_.dns_port));
     const auto to_spare =
-        fmt::format("{} ip daddr {}", from_group_, ipv4_text(spare_resolver(rules_.site.address())));
+        std::format("{} ip daddr {}", from_group_, ipv4_text(spare_resolver(rules_.site.address())));
     if (rules_.node_resolver != 0)
-      rules.push_back(fmt::format("{} {} th dport 53 dnat ip to {}", to_spare, kWithPorts,
+      rules.push_back(std::format("{} {} th dport 53 dnat ip to {}", to_spare, kWithPorts,
                                   ipv4_text(rules_.node_resolver)));
     // After connection tracking, or the refusal would not be let through to the group.
     if (rules_.dns_port != 0)
@@ -174,45 +174,45 @@ class ClusterWriter {
     // Hairpin NAT: a group that connects to itself by name would otherwise answer without passing the node.
     chain("cluster_sources", "nat hook postrouting priority 98",
           {"ip saddr . ip daddr @loops masquerade",
-           fmt::format("ip saddr {} ip daddr != {} masquerade", subnet_, range_),
-           fmt::format("ip saddr 127.0.0.0/8 oifgroup {} masquerade", kClusterInterfaceGroup)});
+           std::format("ip saddr {} ip daddr != {} masquerade", subnet_, range_),
+           std::format("ip saddr 127.0.0.0/8 oifgroup {} masquerade", kClusterInterfaceGroup)});
   }
 
   // Addresses of the range exist only behind the groups' devices and the tunnels.
   void write_borders() {
     const auto other = [&](char way) {
-      return fmt::format(R"({0}ifgroup != {1} {0}ifname != {2} {0}ifname != "lo")", way,
+      return std::format(R"({0}ifgroup != {1} {0}ifname != {2} {0}ifname != "lo")", way,
                          kClusterInterfaceGroup, tunnel_);
     };
     Texts entry{from_group_ + " meta nfproto ipv6 drop",
                 from_group_ + " fib saddr . iif oif missing drop",
                 from_group_ + " ip daddr 127.0.0.0/8 drop",
-                fmt::format("ip saddr {} {} drop", range_, other('i')),
-                fmt::format("ip daddr {} {} {}", subnet_, other('i'), note_),
-                fmt::format("ip daddr {} {} drop", range_, other('i'))};
+                std::format("ip saddr {} {} drop", range_, other('i')),
+                std::format("ip daddr {} {} {}", subnet_, other('i'), note_),
+                std::format("ip daddr {} {} drop", range_, other('i'))};
     if (!rules_.site.device.empty())
-      entry.push_back(fmt::format("iifname {} ip daddr != {} drop", tunnel_, subnet_));
+      entry.push_back(std::format("iifname {} ip daddr != {} drop", tunnel_, subnet_));
     chain("cluster_entry", "filter hook prerouting priority -300", entry);
     chain("cluster_exit", "filter hook postrouting priority 300",
-          {fmt::format("ip daddr {} {} drop", range_, other('o')),
-           fmt::format("ip saddr {} {} drop", range_, other('o'))});
+          {std::format("ip daddr {} {} drop", range_, other('o')),
+           std::format("ip saddr {} {} drop", range_, other('o'))});
   }
 
   // The sender's node decides: all others see only that node's address. What returns from this chain still
   // passes the rules for all groups.
   void write_isolation() {
     Texts rules{
-        fmt::format("ip daddr {} reject", model::kMetadataServiceRange),
-        "ip saddr != @closed_to_nodes return", fmt::format("ct original ip daddr {} return", services_),
-        fmt::format("ct original ip daddr {} return", ipv4_text(spare_resolver(rules_.site.address()))),
+        std::format("ip daddr {} reject", model::kMetadataServiceRange),
+        "ip saddr != @closed_to_nodes return", std::format("ct original ip daddr {} return", services_),
+        std::format("ct original ip daddr {} return", ipv4_text(spare_resolver(rules_.site.address()))),
         "meta l4proto tcp ip saddr . ct original proto-dst @exempt_ports return"};
     if (rules_.dns_port != 0)
       rules.push_back(
-          fmt::format("ct status dnat ip daddr {} {} th dport {} return", own_, kWithPorts, rules_.dns_port));
+          std::format("ct status dnat ip daddr {} {} th dport {} return", own_, kWithPorts, rules_.dns_port));
     rules.insert(rules.end(), {"ct status dnat goto refuse",  // a published port, also of a container engine
                                "fib daddr type local goto refuse", "ip daddr @node_addresses goto refuse",
                                node_match(rules_.site, "daddr") + " goto refuse",
-                               fmt::format("ip daddr != {} jump refuse_guests", range_)});
+                               std::format("ip daddr != {} jump refuse_guests", range_)});
     chain("from_isolated", "", rules);
   }
 
@@ -221,45 +221,45 @@ class ClusterWriter {
     // Before `known`, so that it also ends the connections that earlier rules have admitted.
     const std::string isolation = "ip saddr @isolated_groups ct direction original jump from_isolated";
     chain("cluster_forward", "filter hook forward priority -5",
-          {fmt::format("ip daddr {} tcp flags & syn == syn tcp option maxseg size set rt mtu", range_),
+          {std::format("ip daddr {} tcp flags & syn == syn tcp option maxseg size set rt mtu", range_),
            // Another node has refused one of our groups.
-           fmt::format("ip daddr {} icmp type destination-unreachable icmp code admin-prohibited ct protocol "
+           std::format("ip daddr {} icmp type destination-unreachable icmp code admin-prohibited ct protocol "
                        "{{ tcp, udp }} ct reply ip saddr {} update @{} "
                        "{{ ct original ip saddr . ct reply ip saddr . ct original proto-dst }}",
                        subnet_, range_, kRefusedSet),
            // The instance has ended, or its node was given up. Without a reset, a connection pool would wait
            // for TCP's timeout.
-           fmt::format("ct direction original ct status dnat ct original ip daddr {} ip daddr != @members "
+           std::format("ct direction original ct status dnat ct original ip daddr {} ip daddr != @members "
                        "meta l4proto tcp reject with tcp reset",
                        services_),
            isolation, known, "ip daddr @idle_names meta l4proto tcp reject with tcp reset",
            "ip daddr @idle_names reject",
-           fmt::format("ip saddr @internal_groups ip daddr != {} goto refuse", range_),
-           fmt::format("ip daddr {} goto to_group", subnet_),
-           fmt::format("ip daddr {} iifgroup != {} drop", range_, kClusterInterfaceGroup)});
+           std::format("ip saddr @internal_groups ip daddr != {} goto refuse", range_),
+           std::format("ip daddr {} goto to_group", subnet_),
+           std::format("ip daddr {} iifgroup != {} drop", range_, kClusterInterfaceGroup)});
     Texts to_node{isolation, known, "icmp type echo-request accept", "ct state invalid drop"};
     if (rules_.dns_port != 0)
-      to_node.push_back(fmt::format("ct status dnat {} th dport {} accept", kWithPorts, rules_.dns_port));
+      to_node.push_back(std::format("ct status dnat {} th dport {} accept", kWithPorts, rules_.dns_port));
     to_node.insert(to_node.end(),
                    {"fib daddr type != local drop", "ip saddr @internal_groups goto refuse",
-                    "jump never_open", fmt::format("{} th dport @open_ports accept", kWithPorts),
-                    fmt::format("{} ip daddr . th dport @open_places accept", kWithPorts), "goto refuse"});
+                    "jump never_open", std::format("{} th dport @open_ports accept", kWithPorts),
+                    std::format("{} ip daddr . th dport @open_places accept", kWithPorts), "goto refuse"});
     chain("to_node", "", to_node);
-    Texts input{fmt::format("{} ip saddr {} goto to_node", from_group_, subnet_),
-                fmt::format("{} ip saddr != {} drop", from_group_, range_)};
-    if (!rules_.site.device.empty()) input.push_back(fmt::format("iifname {} goto to_node", tunnel_));
+    Texts input{std::format("{} ip saddr {} goto to_node", from_group_, subnet_),
+                std::format("{} ip saddr != {} drop", from_group_, range_)};
+    if (!rules_.site.device.empty()) input.push_back(std::format("iifname {} goto to_node", tunnel_));
     chain("cluster_input", "filter hook input priority -5", input);
     // A host firewall that was just reloaded lacks our accept rules. Drop its ICMP refusal, so that the
     // sender retries.
-    const auto foreign_refusal = fmt::format(
+    const auto foreign_refusal = std::format(
         "icmp type destination-unreachable icmp code {{ port-unreachable, host-prohibited, admin-prohibited "
         "}} "
         "ct protocol tcp ct original ip saddr {0} ct reply ip saddr {0} ct mark & {1:#x} == 0 drop",
         range_, kRefusedMark);
     // The agent runs checks as root. Other users of the node may be tasks of any namespace.
     chain("cluster_output", "filter hook output priority -5",
-          {foreign_refusal, known, fmt::format("ip saddr {} ip saddr != {} drop", subnet_, own_),
-           "meta skuid 0 accept", fmt::format("ip daddr {} ip daddr != {} goto to_group", subnet_, own_)});
+          {foreign_refusal, known, std::format("ip saddr {} ip saddr != {} drop", subnet_, own_),
+           "meta skuid 0 accept", std::format("ip daddr {} ip daddr != {} goto to_group", subnet_, own_)});
   }
 
   const ClusterRules& rules_;

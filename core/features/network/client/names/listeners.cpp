@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/client/names/listeners.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
+#include <format>
 
 #include "core/base/text/integer.h"
+#include "core/base/text/join.h"
 #include "core/features/network/model/member.h"
 #include "core/model/job/ingress.h"
 #include "core/model/network/routed_ports.h"
@@ -54,12 +53,12 @@ const model::Task* task_of_running_group(const model::TaskGroup& group, const mo
 }
 
 std::string closed_port_text(std::int64_t port, const std::string& service, const Listeners& found) {
-  const auto start = fmt::format("the ingress sends service {} to port {}, ", service, port);
+  const auto start = std::format("the ingress sends service {} to port {}, ", service, port);
   if (found.on_loopback.contains(port)) return start + "which is open only on the loopback address";
   if (found.open.empty()) return start + "but nothing listens there";
   std::vector<std::int64_t> others(found.open.begin(), found.open.end());
   others.resize(std::min(others.size(), kListenersShown));
-  return start + fmt::format("but the group listens on {}", fmt::join(others, ", "));
+  return start + std::format("but the group listens on {}", join(others, ", "));
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/features/network/client/names/refusals.h"
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/network/model/admission.h"
 #include "core/features/network/model/isolation.h"
@@ -60,7 +60,7 @@ std::vector<Explained> explain(const std::vector<Refused>& refused, const Catalo
                         : isolated ? "the cluster's nodes are closed to previews and builds"
                                    : "the node's own ports are closed to tasks";
       out.push_back(
-          {from->alloc, fmt::format("its connection to port {} of {} was refused: {}", one.port,
+          {from->alloc, std::format("its connection to port {} of {} was refused: {}", one.port,
                                     to != nullptr ? member_text(*to, *from) : ipv4_text(one.to), rule)});
     }
     if (receiver != nullptr) {
@@ -70,7 +70,7 @@ std::vector<Explained> explain(const std::vector<Refused>& refused, const Catalo
                             : "the sender is outside the cluster network";
       out.push_back(
           {to->alloc,
-           fmt::format("a connection from {} to its port {} was refused: {}",
+           std::format("a connection from {} to its port {} was refused: {}",
                        from != nullptr ? member_text(*from, *to) : ipv4_text(one.from), one.port, rule),
            ipv4_text(one.from)});
     }

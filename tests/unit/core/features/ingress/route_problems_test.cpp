@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 // Routes that are judged against their own past: sites that break, and healthy ones that only look so.
+#include <format>
+
 #include "core/features/ingress/traffic/paths.h"
 #include "core/model/alloc/kept_container.h"
 #include "core/model/job/properties.h"
@@ -31,7 +33,7 @@ VisitedSite::EachSecond browsing_and(VisitedSite& site, VisitedSite::EachSecond 
 }
 
 std::string scanned_path(int number) {
-  return fmt::format("/{:c}{:c}.php", 'a' + number % 26, 'a' + number / 26 % 26);
+  return std::format("/{:c}{:c}.php", 'a' + number % 26, 'a' + number / 26 % 26);
 }
 
 }  // namespace
@@ -112,7 +114,7 @@ TEST_CASE("redirects that a visitor follows in a circle are counted, and are a p
     for (int step = 0; step < 20; ++step)
       site.visit({.path = step % 2 == 0 ? "/" : "/login",
                   .status = 302,
-                  .visitor = fmt::format("192.0.2.{}", second),
+                  .visitor = std::format("192.0.2.{}", second),
                   .port = 80});
   });
   CHECK(site.problem().cause == CauseKind::redirect_loop);
@@ -229,7 +231,7 @@ TEST_CASE("scanners do not choose the text of a problem", "[ingress]") {
   CHECK(ingress::path_name("GET", "/reset/" + std::string(25, 'a')) == "/reset/*");
   CHECK(ingress::path_name("PUT", "/a/b/c/d/e/f") == "PUT /a/b/c/d/*");
   CHECK(ingress::path_name("HELLO", "/").empty());
-  const auto longest = ingress::path_name("GET", fmt::format("/{0}/{0}/{0}", std::string(22, 'a')));
+  const auto longest = ingress::path_name("GET", std::format("/{0}/{0}/{0}", std::string(22, 'a')));
   CHECK(longest.size() == 48);
   CHECK(ingress::is_path_name(longest));
   CHECK_FALSE(ingress::is_path_name("/a\nb"));

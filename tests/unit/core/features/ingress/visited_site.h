@@ -3,7 +3,7 @@
 // problem.
 #pragma once
 
-#include <fmt/format.h>
+#include <format>
 
 #include "core/features/ingress/traffic/meter.h"
 #include "core/features/ingress/traffic/problems.h"
@@ -50,7 +50,7 @@ class VisitedSite : public IngressScene {
     const auto router = routed ? route->second.routers.front() + "@file" : "";
     ++visits_;
     log_ += to_json(ingress::LoggedRequest{
-                .visitor = one.visitor.empty() ? fmt::format("203.0.113.{}", visits_ % 251) : one.visitor,
+                .visitor = one.visitor.empty() ? std::format("203.0.113.{}", visits_ % 251) : one.visitor,
                 .method = one.method,
                 .host = one.host,
                 .path = routed ? one.path : "",
@@ -111,11 +111,11 @@ class VisitedSite : public IngressScene {
     ingress::ProxyTexts texts{.routes = ingress::routes_file(routing_), .log = std::exchange(log_, {})};
     for (const auto& [series, traffic] : metrics_)
       for (std::size_t i = 0, sum = 0; i < traffic.latency.size(); ++i)
-        texts.metrics += fmt::format(
+        texts.metrics += std::format(
             "traefik_router_request_duration_seconds_bucket{{code=\"{}\",protocol=\"http\",router=\"{}\",le="
             "\"{}\"}} {}\n",
             series.second, series.first,
-            i < usage::kLatencyBounds.size() ? fmt::format("{}", usage::kLatencyBounds[i]) : "+Inf",
+            i < usage::kLatencyBounds.size() ? std::format("{}", usage::kLatencyBounds[i]) : "+Inf",
             sum += traffic.latency[i]);
     using Meter = ingress::TrafficMeter;
     const auto call = meter_.step(Meter::Run{AllocId{"proxy"}, kIngressNow}, {now, wall}).calls.started.at(0);
