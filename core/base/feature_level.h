@@ -19,6 +19,9 @@ inline constexpr FeatureLevel kLevel5{5};  // release 0.5
 inline constexpr FeatureLevel kLevel6{6};  // release 0.6
 inline constexpr FeatureLevel kLevel7{7};  // release 0.7
 inline constexpr FeatureLevel kNewestLevel = kLevel7;
+// The level of the last release. Agents and commands below it are refused, and a leader raises the level of
+// older data to it before it writes anything else. Lower levels matter only for reading what was stored.
+inline constexpr FeatureLevel kOldestLevel = kLevel6;
 // The level that this program announces; see version.cpp.
 extern const FeatureLevel kOwnLevel;
 
