@@ -105,9 +105,6 @@ core::Status Agent::start_roles(std::function<void(const core::Error&)> on_faile
                                              log_);
     if (!started.ok()) return core::within("server setup failed", std::move(started).error());
     server_ = std::move(*started);
-  } else {
-    // A client has a key only if it was given one for RPC, so the key vouches for servers without TLS.
-    rpc_tls_->key_suffices = [](net::rpc::Role) { return true; };
   }
   if (config_.client.enabled) {
     auto started = client::ClientRole::start(

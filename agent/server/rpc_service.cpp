@@ -113,8 +113,7 @@ void RpcService::register_node(cs::RegisterNode command, const Sender& sender, D
   command.witnessed = {sender.member};
   const auto node = command.node.id;
   Done answer = [this, node, ip = sender.ip, done = std::move(done)](core::Result<core::Bytes> body) {
-    if (!body.ok() && body.error().code == Errc::in_use &&
-        core::model::cluster_level(*driver_.view()) >= core::kLevel4)
+    if (!body.ok() && body.error().code == Errc::in_use)
       forwarder_.submit(cs::ReportDuplicate{node, ip}, [](const auto&) {});
     done(std::move(body));
   };
@@ -134,7 +133,7 @@ void RpcService::submit_of_node(cs::Command command, Done done) {
   forwarder_.submit(std::move(command), [this, done = std::move(done)](core::Result<cs::Answer>&& answer) {
     if (!answer.ok()) return done(answer.error());
     answer->cluster_id = driver_.cluster_id();
-    answer->level = core::model::cluster_level(*driver_.view());
+    answer->level = std::max(core::model::cluster_level(*driver_.view()), core::kOldestLevel);
     if (!core::model::has_wrong_clock(*driver_.view(), driver_.self().text)) answer->time = loop_.wall();
     done(core::to_compact_json(*answer));
   });
@@ -157,15 +156,12 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
   auto asked = decode_query(body, acl_.enforced());
   if (!asked.ok()) return done(asked.error());
   if (asked->is<cs::ResolveToken>())
-    return identities_.report(*asked,
-                              [&driver = driver_, done](const core::Result<core::acl::Report>& report) {
-                                if (!report.ok()) return done(report.error());
-                                done(core::to_compact_json(cs::QueryReply{.found = true,
-                                                                          .json = core::to_json(*report),
-                                                                          .index = driver.view()->index(),
-                                                                          .next_token = {},
-                                                                          .selects = true}));
-                              });
+    return identities_.report(*asked, [&driver = driver_,
+                                       done](const core::Result<core::acl::Report>& report) {
+      if (!report.ok()) return done(report.error());
+      done(core::to_compact_json(cs::QueryReply{
+          .found = true, .json = core::to_json(*report), .index = driver.view()->index(), .next_token = {}}));
+    });
   if (asked->is<cs::GetRecord, cs::ListRecords>()) return done(Error{Errc::denied, "Permission denied"});
   if (const auto may = acl_.enforced() ? cs::check_query(*driver_.view(), *asked) : core::ok_status();
       !may.ok())
@@ -180,8 +176,7 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
                          .index = answer->index,
                          .known_leader = answer->known_leader,
                          .last_contact = answer->last_contact,
-                         .next_token = answer->next_token,
-                         .selects = true};
+                         .next_token = answer->next_token};
     done(core::to_compact_json(reply));
   });
 }

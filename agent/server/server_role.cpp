@@ -93,7 +93,6 @@ core::Result<std::unique_ptr<ServerRole>> ServerRole::start(net::uv::Loop& loop,
   role->credentials_ = server_credentials(rpc_keys);
   role->tls_ = hooks.tls;
   role->own_certificate_ = std::move(hooks.own_certificate);
-  hooks.tls->key_suffices = [self = role.get()](net::rpc::Role peer) { return self->key_suffices(peer); };
   role->follows_keyring_ = config.server.rpc_key.empty();
   role->start_raft(config, std::move(recovered), Meters(metrics), rng, logger, hooks.on_failed);
   TRY(role->start_services(config, history, metrics, rng, logger));
@@ -157,13 +156,6 @@ core::Error ServerRole::discard_state(const core::Error& damage) {
 }
 
 core::FeatureLevel ServerRole::level() const { return core::model::cluster_level(*driver_->view()); }
-
-bool ServerRole::key_suffices(net::rpc::Role role) {
-  const bool founded = !driver_->cluster_id().empty();
-  if (role == net::rpc::Role::client)
-    return key_admission_.admits_client(*driver_->view(), founded, loop_.now());
-  return core::server::KeyAdmission::admits_server(*driver_->view(), founded);
-}
 
 net::rpc::PoolOptions ServerRole::vetted_peer_options(const config::Config& config) {
   auto options = peer_options(config, protection());

@@ -42,7 +42,6 @@
 #include "agent/server/server_driver.h"
 #include "core/base/feature_level.h"
 #include "core/server/cluster/diagnosis.h"
-#include "core/server/cluster/key_admission.h"
 #include "net/rpc/watchdog.h"
 #include "net/uv/loop.h"
 #include "net/uv/timer.h"
@@ -61,7 +60,7 @@ class ServerRole {
  public:
   struct Hooks {
     std::function<void(const core::Error&)> on_failed;  // this server cannot continue
-    // The agent's, not null. The server sets its `key_suffices` and `revoked`.
+    // The agent's, not null. The server sets its `revoked`.
     std::shared_ptr<net::rpc::Tls> tls;
     std::function<core::server::AgentFacts()> own_certificate = {};  // for alerts
     std::function<net::tls::ContextPtr()> other_agents = {};         // for HTTPS requests to nodes
@@ -170,7 +169,6 @@ class ServerRole {
   // Returns the error with which this server ends.
   core::Error discard_state(const core::Error& damage);
   Protection protection() const { return {credentials_, tls_}; }
-  bool key_suffices(net::rpc::Role role);
 
   ServerGauges gauges_;
   HealthGauges health_gauges_;
@@ -183,7 +181,6 @@ class ServerRole {
   std::optional<net::secure::Keyring> keys_;               // moved to gossip when that starts
   std::shared_ptr<net::secure::Credentials> credentials_;  // null: the cluster has no key
   std::shared_ptr<net::rpc::Tls> tls_;
-  core::server::KeyAdmission key_admission_;
   core::WallTime started_;
   bool follows_keyring_ = true;                  // RPC has no keys of its own: it uses gossip's
   std::unique_ptr<net::rpc::ClientPool> peers_;  // connections to other servers

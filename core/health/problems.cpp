@@ -144,12 +144,6 @@ bool follows_release(const model::Job& job, WallTime since) {
   return job.version > 0 && since >= job.submit_time && since - job.submit_time < kReleaseWindow;
 }
 
-CauseKind known_to_servers(CauseKind cause, const model::StateView& view) {
-  const bool is_new = cause == CauseKind::disk_filling || cause == CauseKind::login_refused;
-  if (!is_new || model::cluster_level(view) >= kLevel6) return cause;
-  return cause == CauseKind::disk_filling ? CauseKind::disk_full : CauseKind::start_failed;
-}
-
 Problem job_problem(const model::StateView& view, const model::Job& job, const model::JobHealth& health,
                     const Cause& cause, const std::vector<const model::TaskGroup*>& homeless) {
   const auto& name = health.job_id.text;
@@ -164,7 +158,7 @@ Problem job_problem(const model::StateView& view, const model::Job& job, const m
                          .ns = health.ns,
                          .name = name,
                          .severity = is_critical(health) ? Severity::critical : Severity::warning,
-                         .cause = known_to_servers(cause.kind, view),
+                         .cause = cause.kind,
                          .summary = std::format("job {}{}: {}", name, usual ? "" : " in " + health.ns, state),
                          .detail = health.reason,
                          .remedy = remedy_of(view, job, cause, homeless),
@@ -207,22 +201,11 @@ model::Record problem_record(const Problem& problem) {
           .modify_index = {}};
 }
 
-std::vector<Problem> listed_problems(const model::StateView& view, WallTime now) {
+std::vector<Problem> listed_problems(const model::StateView& view) {
   std::vector<Problem> out;
   view.each_record(model::RecordKind::problem, [&](const model::RecordPtr& record) {
     if (const auto* problem = model::contents_of<Problem>(*record)) out.push_back(*problem);
   });
-  if (model::cluster_level(view) < kLevel4) {
-    view.each_job([&](const model::JobPtr& job) {
-      if (auto found = job->parent_id.empty() ? judge(view, *job, now).problem : std::nullopt)
-        out.push_back(std::move(*found));
-    });
-    std::map<std::string, std::vector<model::NodePtr>> nodes;
-    view.each_node([&](const model::NodePtr& node) { nodes[node->name].push_back(node); });
-    for (const auto& [name, same] : nodes)
-      for (auto& found : node_problems(view, *present_node(same), {}, now).all)
-        if (found.after == Duration::zero()) out.push_back(std::move(found.problem));
-  }
   std::ranges::stable_sort(out, [](const Problem& a, const Problem& b) {
     return std::pair(b.severity, a.since.at) < std::pair(a.severity, b.since.at);
   });

@@ -10,17 +10,14 @@ namespace core::health {
 // `homeless`: the groups with an instance that lacks a node.
 Problem job_problem(const model::StateView& view, const model::Job& job, const model::JobHealth& health,
                     const Cause& cause, const std::vector<const model::TaskGroup*>& homeless);
-// A server of release 0.5 cannot read a problem with a later cause, so it gets the nearest earlier one.
-CauseKind known_to_servers(CauseKind cause, const model::StateView& view);
 // Whether a problem that began at this time followed closely on the job's present version.
 bool follows_release(const model::Job& job, WallTime since);
 // The causes of a problem, as `nomad why` prints them.
 std::string describe(const Problem& problem, const model::StateView& view, WallTime now);
 
 model::Record problem_record(const Problem& problem);
-// The worst first, and among equals the oldest. Before kLevel4 no list is stored: then these are the problems
-// of jobs and nodes, found anew.
-std::vector<Problem> listed_problems(const model::StateView& view, WallTime now);
+// The worst first, and among equals the oldest.
+std::vector<Problem> listed_problems(const model::StateView& view);
 
 // Quotes the name if a shell would not read it as one word.
 std::string as_shell_word(const std::string& name);

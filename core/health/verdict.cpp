@@ -101,7 +101,6 @@ class Judge {
       out_.problem = job_problem(view_, job_, out_, first, homeless_);
       if (job_.groups.size() > 1 && !job_.ends()) out_.problem->groups.assign(down_.begin(), down_.end());
     }
-    for (auto& cause : out_.causes) cause.kind = known_to_servers(cause.kind, view_);
   }
 
   // The allocation that saw the change may have failed since, and been replaced.

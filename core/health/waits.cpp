@@ -94,8 +94,7 @@ Findings judge_disk(const model::StateView& view, const model::Allocation& alloc
   constexpr Duration kShownFor = 24h;
   Findings out;
   const auto holder = model::data_left_behind_by(alloc, view);
-  if (!holder || model::cluster_level(view) < kLevel5 || out.reached(alloc.create_time + kShownFor, now))
-    return out;
+  if (!holder || out.reached(alloc.create_time + kShownFor, now)) return out;
   auto cause = cause_of(alloc, {});
   cause.kind = CauseKind::volume_missing;
   cause.text = "it has started without its ephemeral disk, which is in allocation " +

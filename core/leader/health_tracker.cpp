@@ -9,7 +9,7 @@
 namespace core::leader {
 namespace {
 
-constexpr Duration kHealthInterval = 1s, kLevelAwaited = 5s;
+constexpr Duration kHealthInterval = 1s;
 // A slice reads about this many objects, and holds up the server's loop for a few milliseconds.
 constexpr std::size_t kSliceWork = 2000;
 constexpr Duration kSlicePause = 10ms;
@@ -88,10 +88,6 @@ model::RecordsChanged HealthTracker::advance(const model::StateView& view, Insta
     for (const auto& job : due) touch(job.ns, job.id, now);
   if (!due_) problems.note_all_seen(ProblemTracker::Part::jobs);
   if (!due_ || now < *due_) return out;
-  if (model::cluster_level(view) < kLevel3) {
-    due_ = now + kLevelAwaited;
-    return out;
-  }
   if (round_.empty()) {
     round_.swap(dirty_);
     last_touched_ = {};

@@ -23,17 +23,14 @@ void RollCall::rebuild(const model::StateView& view, Instant now) {
   agenda.look_by(Whole::all, now);
 }
 
-void RollCall::on_heartbeat(const model::StateView& view, const NodeId& node, std::optional<Index> settled,
-                            Instant now) {
+void RollCall::on_heartbeat(const model::StateView& view, const NodeId& node, Index settled, Instant now) {
   if (epoch_ == Index{} || !model::is_awaited_after_restore(view, node)) return;
-  if (settled && *settled != epoch_) {
-    released_at_.erase(node);
+  if (settled != epoch_) {
+    released_.erase(node);
     return;
   }
-  const auto at = settled ? now : now + kUnreported;
-  auto& released = released_at_.try_emplace(node, at).first->second;
-  released = std::min(released, at);
-  agenda.look_by(Whole::all, released);
+  released_.insert(node);
+  agenda.look_by(Whole::all, now);
 }
 
 std::optional<model::RestoreRollCalled> RollCall::advance(const model::StateView& view, Instant now) {
@@ -45,17 +42,12 @@ std::optional<model::RestoreRollCalled> RollCall::advance(const model::StateView
     return std::nullopt;
   }
   if (!roll->gathering) gathered_at_.reset();
-  std::erase_if(released_at_, [&](const auto& one) { return !roll->awaited.contains(one.first); });
-  model::RestoreRollCalled event{
-      .epoch = epoch_, .released = {}, .gathered = gathered_at_ && *gathered_at_ <= now};
+  std::erase_if(released_, [&](const NodeId& node) { return !roll->awaited.contains(node); });
+  model::RestoreRollCalled event{.epoch = epoch_,
+                                 .released = {released_.begin(), released_.end()},
+                                 .gathered = gathered_at_ && *gathered_at_ <= now};
   agenda.erase(Whole::all);
   if (gathered_at_ && !event.gathered) agenda.look_by(Whole::all, *gathered_at_);
-  for (const auto& [node, at] : released_at_) {
-    if (at <= now)
-      event.released.push_back(node);
-    else
-      agenda.look_by(Whole::all, at);
-  }
   if (event.released.empty() && !event.gathered && !roll->over()) return std::nullopt;
   not_before_ = now + kRollWritesApart;
   agenda.await_outcome(Whole::all);

@@ -4,8 +4,8 @@
 // heartbeat repeats its node's report, so a new leader misses none.
 #pragma once
 
-#include <map>
 #include <optional>
+#include <set>
 
 #include "core/leader/agenda.h"
 #include "core/model/log/event_backups.h"
@@ -17,14 +17,10 @@ class RollCall {
  public:
   // A client without servers tries again after 30 seconds at the latest.
   static constexpr Duration kGathering = std::chrono::seconds(35);
-  // A client of release 0.3 does not report. It gets this long from its first heartbeat: the default of
-  // max_kill_timeout, and time to learn of the restore.
-  static constexpr Duration kUnreported = std::chrono::seconds(45);
 
   void rebuild(const model::StateView& view, Instant now);
-  // `settled`: the epoch of the node's report; no value if its release sends none.
-  void on_heartbeat(const model::StateView& view, const NodeId& node, std::optional<Index> settled,
-                    Instant now);
+  // `settled`: the epoch of the node's report.
+  void on_heartbeat(const model::StateView& view, const NodeId& node, Index settled, Instant now);
   // What is to be written now.
   std::optional<model::RestoreRollCalled> advance(const model::StateView& view, Instant now);
   std::optional<Instant> next_deadline() const;
@@ -34,7 +30,7 @@ class RollCall {
  private:
   Index epoch_;  // 0: no roll call is open
   std::optional<Instant> gathered_at_;
-  std::map<NodeId, Instant> released_at_;
+  std::set<NodeId> released_;
   Instant not_before_ = Instant::min();
 };
 

@@ -62,8 +62,6 @@ constexpr RecordRow single_record_row(std::string_view name) {
 struct FeatureTable {
   std::span<const EventRow> events = {};
   std::span<const RecordRow> records = {};
-  // Adds the levels of what the feature has put into an event of the kernel as plain JSON.
-  void (*walk_event)(const Event&, LevelWalk&) = nullptr;
   // Visits each copy of a host volume that may have writes which a restored state does not know. `current` is
   // the state's volume, or null if it has none.
   void (*each_rival_copy)(

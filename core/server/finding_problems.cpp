@@ -33,8 +33,7 @@ ServerFacts facts_of_servers(State& s) {
                            .silent = s.now - std::max(other.heard_at.value_or(duties.began), duties.began),
                            .failed = has_failed});
   }
-  if (model::cluster_level(*s.view) >= kLevel5)
-    for (auto& server : out.servers) server.overload = s.pressure.overload_of(server.id, s.now);
+  for (auto& server : out.servers) server.overload = s.pressure.overload_of(server.id, s.now);
   std::erase_if(duties.dismissed, [&](const auto& one) { return s.now - one.second > kDismissalLasts; });
   for (const auto& [id, at] : duties.dismissed) out.dismissed.insert(id);
   // If it joins and dies again, it is missed again.
@@ -73,9 +72,7 @@ void look_at_certificates(State& s) {
 }
 
 void look_at_volumes(State& s) {
-  ProblemSource::Findings own{{}, kQuietLooksApart};
-  if (model::cluster_level(*s.view) >= kLevel5) own.found = stuck_procedures(*s.view, s.wall);
-  report_with_features(s, ProblemPart::volumes, std::move(own));
+  report_with_features(s, ProblemPart::volumes, {stuck_procedures(*s.view, s.wall), kQuietLooksApart});
 }
 
 }  // namespace

@@ -248,6 +248,7 @@ void advance_duties(State& s, Output& out) {
   if (!s.duties) return;
   auto& duties = *s.duties;
   raise_level(s);
+  if (awaits_level(s)) return;
   duties.broker.advance(s.now, s.wall);
   if (const auto late = duties.heartbeats.take_expired(s.now, kRetryExpired); !late.empty())
     mark_down(s, late);
@@ -271,6 +272,7 @@ void advance_duties(State& s, Output& out) {
 std::optional<Instant> next_duty(const State& s) {
   if (!s.duties) return std::nullopt;
   const auto& duties = *s.duties;
+  if (awaits_level(s)) return duties.raise_level_at;
   auto next = earlier(duties.broker.next_deadline(), duties.heartbeats.next_deadline());
   next = earlier(next, earlier(next_hand_out(s), duties.rebalance_at));
   next = earlier(next, duties.gc.next_deadline());

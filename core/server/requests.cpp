@@ -303,7 +303,7 @@ void on_requested(State& s, Requested input, Output& out) {
       s.duties && s.now - s.duties->unconfirmed_since.value_or(s.now) > s.config.raft.election_timeout;
   if (doubtful) confirm_leadership(s, out);
   for (auto& request : input.requests) {
-    if (s.duties &&
+    if (s.duties && !awaits_level(s) &&
         !(doubtful && (request.command.is<UpdateNodeStatus>() || request.command.is<RegisterNode>()))) {
       request.command.visit(Take{s, request, out, reports});
     } else if (const auto* beat = request.command.get_if<UpdateNodeStatus>();

@@ -134,14 +134,14 @@ Output Server::step(Input input, Instant now, WallTime wall) {
   for (const auto ticket : s.reads.take_expired(now)) out.woken.push_back(ticket);
   if (s.loading) advance_loading(s, out);
   report_load(s, out);
-  if (!s.restoring) {
-    advance_duties(s, out);
+  if (!s.restoring) advance_duties(s, out);
+  if (!s.restoring && !awaits_level(s)) {
     call_hooks(&Feature::server, &FeatureTable::propose, s, out);
     submit_plans(s);
   }
   flush_proposals(s, out);
   if (s.restoring && s.proposals.in_flight() == 0) s.restoring = false;
-  if (!s.restoring) hand_out_evals(s, out);
+  if (!s.restoring && !awaits_level(s)) hand_out_evals(s, out);
   call_hooks(&Feature::server, &FeatureTable::end_step, s, out);
   return out;
 }

@@ -4,20 +4,12 @@
 #include <algorithm>
 
 #include "core/base/calls.h"
-#include "core/model/job/usual_update.h"
+#include "core/base/too_old.h"
 #include "core/model/log/level_walk.h"
 #include "core/server/forwarding.h"
 
 namespace core::server {
 namespace {
-
-// The leader could only hold back the plans for such a job, so its author is told at once.
-bool begins_deployment(const model::Event& event) {
-  const auto* registered = event.get_if<model::JobRegistered>();
-  return registered != nullptr &&
-         std::any_of(registered->job.groups.begin(), registered->job.groups.end(),
-                     [&](const auto& group) { return model::update_of(registered->job, group).has_value(); });
-}
 
 // Reports of nodes are never refused: a leader drops what it cannot store of them, and nodes repeat them.
 model::NeededLevel level_of_command(const Command& command) {
@@ -54,7 +46,7 @@ void ServerLevels::add(ServerAnnounced announced) {
 
 FeatureLevel ServerLevels::level_of(const ServerId& server) const {
   const auto found = announced_.find(server);
-  return found == announced_.end() ? kLevel2 : found->second.level;
+  return found == announced_.end() ? kOldestLevel : found->second.level;
 }
 
 void ServerLevels::find_lowest() {
@@ -76,8 +68,7 @@ std::string ServerLevels::describe(const raft::Peer& server) const {
 
 Status ServerLevels::check(const model::Event& event) const {
   if (common() >= kOwnLevel) return Unit{};
-  auto needed = model::needed_level(event);
-  if (needed.level < kLevel2 && begins_deployment(event)) needed = {kLevel2, "a deployment"};
+  const auto needed = model::needed_level(event);
   if (needed.level <= common()) return Unit{};
   const auto behind = std::find_if(configuration_.peers.begin(), configuration_.peers.end(),
                                    [&](const raft::Peer& peer) { return level_of(peer.id) < needed.level; });
@@ -112,7 +103,8 @@ Error ServerLevels::refusal(const model::NeededLevel& needed, const raft::Peer& 
 }
 
 Status check_admission(FeatureLevel in_force, const std::string& server, FeatureLevel level) {
-  if (in_force < kLevel3 || level >= in_force) return Unit{};
+  TRY(check_not_too_old("server " + server, level));
+  if (level >= in_force) return Unit{};
   return Error{Errc::rejected, "server " + server + " cannot join: the cluster uses features of release " +
                                    release_of(in_force) + ", and the server runs an earlier one"};
 }

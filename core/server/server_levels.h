@@ -3,7 +3,7 @@
 // leader writes nothing that one of them cannot apply.
 //
 // A server announces its level when a connection to it is made, so before it is sent an entry. One that has
-// not been reached counts as kLevel2, which is what an agent without an announcement has at most.
+// not been reached counts as kOldestLevel, since older ones are refused.
 #pragma once
 
 #include <map>
@@ -32,7 +32,8 @@ class ServerLevels {
   }
 
   // The highest level that all servers have.
-  FeatureLevel common() const { return in_force_ >= kLevel3 ? std::max(in_force_, usable()) : usable(); }
+  FeatureLevel common() const { return std::max(in_force_, usable()); }
+  FeatureLevel in_force() const { return in_force_; }
   // The level that is to come into force, if all servers have a higher one than the state.
   std::optional<FeatureLevel> raise() const;
   // Errc::rejected, with the name of a server that cannot apply the event.
@@ -52,7 +53,7 @@ class ServerLevels {
 
   raft::Configuration configuration_;
   std::map<ServerId, ServerAnnounced> announced_;
-  FeatureLevel in_force_ = kLevel2, lowest_ = kOwnLevel;
+  FeatureLevel in_force_ = kOldestLevel, lowest_ = kOwnLevel;
   std::optional<FeatureLevel> ceiling_;
 };
 

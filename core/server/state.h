@@ -119,6 +119,8 @@ struct State {
 };
 
 inline bool has_only_outline(const State& s) { return s.loading && !s.loading->whole(); }
+// The state is that of an old release. The leader writes nothing but its new level, which all else assumes.
+inline bool awaits_level(const State& s) { return s.cluster_created && s.levels.in_force() < kOldestLevel; }
 
 // server.cpp: reads the scheduler's settings and the feature level from the state.
 void read_settings(State& s);

@@ -129,8 +129,7 @@ void ClientPool::State::greet(const uv::Address& address, uv::Stream stream, boo
 
 void ClientPool::State::on_closed(const uv::Address& address, core::Error error) {
   auto& server = servers[address];
-  if (server.connection->peer_lacks_tls() &&
-      options.tls->admits_without(Role::server, options.credentials != nullptr)) {
+  if (server.connection->peer_lacks_tls() && !options.tls->settings.required()) {
     const auto gone = std::move(server.connection);
     return dial(address, server, true);
   }

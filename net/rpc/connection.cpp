@@ -118,8 +118,7 @@ core::Status Connection::State::check_tls() const {
   if (options.side == Side::dialed && peer.hello.role != Role::server)
     return core::Error{core::Errc::denied, "peer is not a server"};
   if (!link->peer_names()) {
-    if (options.tls->admits_without(peer.hello.role, options.credentials != nullptr))
-      return core::ok_status();
+    if (!settings.required()) return core::ok_status();
     return core::Error{core::Errc::denied, std::string(kTlsRequired)};
   }
   if (authority != settings.authority)

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -42,17 +41,10 @@ struct TlsSettings {
 // its peer sends something, or by Server::close_unfit().
 struct Tls {
   TlsSettings settings;
-  // Whether, although TLS is required, the cluster key still admits a peer of this role that does not speak
-  // TLS. Not set: it does not.
-  std::function<bool(Role)> key_suffices = {};
   std::set<std::string> revoked = {};  // no certificate with one of these names is accepted
 
   bool revokes(const std::vector<std::string>& names) const {
     return std::ranges::any_of(names, [this](const std::string& name) { return revoked.contains(name); });
-  }
-  // `keyed`: this agent has a cluster key, so connections without TLS are authenticated by it.
-  bool admits_without(Role role, bool keyed) const {
-    return !settings.required() || (keyed && key_suffices && key_suffices(role));
   }
 };
 

@@ -85,12 +85,7 @@ void Watchdog::feed(std::vector<uv::Address> servers, Notice notice) {
   const auto orders =
       std::make_shared<State::Orders>(State::Orders{s.clock.now(), std::move(servers), std::move(notice)});
   if (s.options.credentials) orders->credentials = *s.options.credentials;
-  if (const auto& tls = s.options.tls) {
-    orders->tls.settings = tls->settings;
-    orders->tls.key_suffices = [suffices = tls->admits_without(Role::server, true)](Role) {
-      return suffices;
-    };
-  }
+  if (const auto& tls = s.options.tls) orders->tls.settings = tls->settings;
   s.write(orders);
   if (s.thread.joinable() || orders->servers.empty()) return;
   s.thread = std::thread([&s, orders] { s.run(orders); });

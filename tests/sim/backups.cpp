@@ -44,7 +44,7 @@ void Backups::save() {
   if (!active_) return;
   auto* const server = cluster_.any();
   const bool ready = server != nullptr && !server->paused() &&
-                     core::model::cluster_level(*server->server().view()) >= core::kLevel3;
+                     core::model::cluster_level(*server->server().view()) >= core::kOldestLevel;
   auto saved = ready ? server->save_backup() : core::Result<core::Bytes>(core::Error{});
   if (!saved.ok()) return start();
   database_ = std::move(*saved);

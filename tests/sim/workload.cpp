@@ -31,10 +31,11 @@ core::model::Node node_of(std::size_t number, std::int64_t cpu) {
   node.secret_id = uuid("bbbbbbbb", number);
   node.datacenter = "dc1";
   node.name = "node-" + std::to_string(number);
-  node.attributes = core::model::StringMap({{"kernel.name", "linux"},
-                                            {"driver.mock_driver", "1"},
-                                            {"unique.hostname", node.name},
-                                            {core::model::kLevelAttribute, number % 4 == 3 ? "2" : "3"}});
+  node.attributes = core::model::StringMap(
+      {{"kernel.name", "linux"},
+       {"driver.mock_driver", "1"},
+       {"unique.hostname", node.name},
+       {core::model::kLevelAttribute, to_string(number % 4 == 3 ? core::kOldestLevel : core::kOwnLevel)}});
   node.drivers = core::model::Drivers{
       {"mock_driver",
        {.attributes = {}, .detected = true, .healthy = true, .health_description = "", .update_time = {}}}};

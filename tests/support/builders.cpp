@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "tests/support/builders.h"
 
+#include "core/model/settings/cluster_level.h"
+
 #include <cstdio>
 
 namespace test {
@@ -117,8 +119,10 @@ NodeBuilder::NodeBuilder(std::uint64_t n) {
   value_.datacenter = "dc1";
   value_.http_addr = "192.168.0.100:4646";
   value_.status = NodeStatus::ready;
-  value_.attributes = std::map<std::string, std::string>{
-      {"cpu.arch", "amd64"}, {"kernel.name", "linux"}, {"unique.hostname", value_.name}};
+  value_.attributes = std::map<std::string, std::string>{{"cpu.arch", "amd64"},
+                                                         {"kernel.name", "linux"},
+                                                         {"unique.hostname", value_.name},
+                                                         {kLevelAttribute, to_string(core::kOwnLevel)}};
   resources(4000, 8192);
   NetworkResource network;
   network.device = "eth0";

@@ -30,7 +30,7 @@ struct PeerScene {
   Instant now{};
 
   explicit PeerScene(const std::string& range = "10.224.0.0/11") {
-    write({.only_if = {}, .records = {level_record(kLevel4)}, .removed = {}});
+    write({.only_if = {}, .records = {level_record(kOldestLevel)}, .removed = {}});
     duty.rebuild(*view(), range, now);
     settle();
   }

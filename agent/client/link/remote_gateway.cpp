@@ -23,12 +23,8 @@ namespace cs = core::server;
 // This timeout is longer than the longest blocking query.
 constexpr core::Duration kTimeout = std::chrono::minutes(6);
 
-core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body, bool selects) {
+core::Result<cs::QueryAnswer> answer_in(const core::Result<core::Bytes>& body) {
   TRY(auto reply, net::rpc::decoded<cs::QueryReply>(body));
-  if (selects && !reply.selects)
-    return core::Error{core::Errc::unsupported,
-                       "the server that answered runs an earlier release, which cannot filter this list; "
-                       "upgrade the servers"};
   cs::QueryAnswer answer;
   if (reply.found) answer.json = std::make_shared<const std::string>(std::move(reply.json));
   answer.index = reply.index;
@@ -77,13 +73,13 @@ void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) 
   query.sender.secret_id = secret_;
   const auto cancellation = std::exchange(query.cancellation, nullptr);
   const auto wire = cs::to_wire(query);
-  const auto id = call(cs::Query::kMethod, core::to_compact_json(wire), true,
-                       lifetime_.guard([this, blocks, cancellation, done,
-                                        selects = cs::selects(wire)](const core::Result<core::Bytes>& body) {
-                         blocking_ -= blocks;
-                         if (cancellation) cancellation->on_cancel({});
-                         done(answer_in(body, selects));
-                       }));
+  const auto id =
+      call(cs::Query::kMethod, core::to_compact_json(wire), true,
+           lifetime_.guard([this, blocks, cancellation, done](const core::Result<core::Bytes>& body) {
+             blocking_ -= blocks;
+             if (cancellation) cancellation->on_cancel({});
+             done(answer_in(body));
+           }));
   if (id == 0 || !cancellation) return;
   query.min_index = 0;
   cancellation->on_cancel(lifetime_.guard(

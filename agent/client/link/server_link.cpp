@@ -7,6 +7,7 @@
 
 #include "core/base/fields.h"
 #include "core/base/limits.h"
+#include "core/base/too_old.h"
 #include "core/base/version.h"
 #include "core/model/node/instance.h"
 #include "core/server/retries.h"
@@ -314,6 +315,8 @@ void ServerLink::on(const cc::Register& request) {
                 if (answer.ok()) duplicate_.reset();
                 if (!answer.ok() && answer.error().code == core::Errc::in_use) duplicate_ = answer.error();
                 if (!answer.ok()) return tell_(cc::RegisterFailed{answer.error()});
+                if (auto fit = core::check_not_too_old("the cluster", answer->level); !fit.ok())
+                  return tell_(cc::RegisterFailed{std::move(fit).error()});
                 tell_(cc::Registered{.ttl = answer->heartbeat_ttl,
                                      .cluster_id = std::move(answer->cluster_id),
                                      .servers = said_in(*answer, asked)});
@@ -370,18 +373,16 @@ void ServerLink::on_epoch(core::Index epoch) {
 }
 
 void ServerLink::on(const cc::Fetch& request) {
-  call(
-      cs::FetchAllocs{
-          .node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs, .waits = true},
-      [this](core::Result<core::Bytes> body) {
-        auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
-        if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
-        auto allocs = cs::unpack(std::move(*fetched));
-        if (allocs.ok())
-          tell_(cc::Fetched{std::move(*allocs)});
-        else
-          tell_(cc::FetchFailed{allocs.error()});
-      });
+  call(cs::FetchAllocs{.node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs},
+       [this](core::Result<core::Bytes> body) {
+         auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
+         if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
+         auto allocs = cs::unpack(std::move(*fetched));
+         if (allocs.ok())
+           tell_(cc::Fetched{std::move(*allocs)});
+         else
+           tell_(cc::FetchFailed{allocs.error()});
+       });
 }
 
 void ServerLink::on(const cc::Report& report) {

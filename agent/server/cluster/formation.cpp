@@ -44,7 +44,7 @@ Formation::Formation(net::uv::Loop& loop, ServerDriver& driver, net::rpc::Client
       wire_(wire),
       log_(logger),
       forming_(std::move(options), loop.now()),
-      refusals_(logger, "a server of another cluster is refused"),
+      refusals_(logger, "a server is refused"),
       timer_(loop, [this] { act_on_due(); }),
       tell_timer_(loop, [this] { tell_who_is_missing(); }) {
   arm();
@@ -141,8 +141,8 @@ void Formation::met(const Greeting& greeting, const net::uv::Address& address) {
   arm();
 }
 
-// Only errors of the connection count as failure. If the server answers with anything but a greeting, it runs
-// an earlier release or is repairing its data: accept it.
+// Only errors of the connection count as failure. If the server answers with anything but a greeting, it is
+// repairing its data: accept it.
 void Formation::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
   server.request(Greeting::kMethod, core::to_compact_json(forming_.greeting(known())), kGreetTimeout,
                  lifetime_.guard([this, done, peer = server.peer()](const core::Result<core::Bytes>& body) {
@@ -158,11 +158,7 @@ void Formation::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit
 
 void Formation::note(const Greeting& greeting, const net::rpc::Hello& hello) {
   wire_.heard(greeting.id, greeting.address);
-  const bool announced = greeting.level != core::FeatureLevel{};
-  driver_.server_announced(
-      {.id = greeting.id,
-       .name = hello.name,
-       .level = announced ? greeting.level : core::model::announced_level("", hello.version)});
+  driver_.server_announced({.id = greeting.id, .name = hello.name, .level = greeting.level});
 }
 
 core::Status Formation::judge(const Greeting& greeting, const net::uv::Address& address) {

@@ -31,7 +31,7 @@ void Machines::serve(net::rpc::Dispatcher& dispatcher) {
 void Machines::begin_round() {
   round_.clear();
   awaited_ = 1;
-  if (deps_.driver.leads() && core::model::cluster_level(*deps_.driver.view()) >= core::kLevel4)
+  if (deps_.driver.leads())
     for (const auto& peer : deps_.driver.configuration().peers) ask(peer.id);
   one_less();
 }

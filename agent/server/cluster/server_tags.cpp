@@ -101,9 +101,7 @@ std::vector<core::server::FailedServer> failed_servers(const core::gossip::Membe
   members.for_each([&](const core::gossip::Member& member) {
     const auto server = member.lives() ? std::nullopt : server_in(member);
     if (server && server->region == region)
-      out.push_back({.id = server->id,
-                     .name = member.name.substr(0, member.name.rfind("." + region)),
-                     .host = member.endpoint.ip});
+      out.push_back({.id = server->id, .name = member.name.substr(0, member.name.rfind("." + region))});
   });
   return out;
 }

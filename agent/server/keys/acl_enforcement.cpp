@@ -46,7 +46,7 @@ void AclEnforcement::reconcile() {
   if (!configured_ && caught_up_) return;
   if (!driver_.has_leader()) return timer_.arm(loop_.now() + kAclCheckSoon);
   if (!configured_) return refresh([this](const core::Status&) { timer_.arm(loop_.now() + kAclCheckSoon); });
-  if (!recorded() && core::model::cluster_level(*driver_.view()) >= core::kLevel3) return record();
+  if (!recorded()) return record();
   timer_.arm(loop_.now() + kAclCheckLater);
 }
 

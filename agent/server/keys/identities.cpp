@@ -133,9 +133,8 @@ void Identities::report(const core::server::Query& asked, net::uv::Done<core::ac
   const std::string shown(asked.id());
   const auto view = driver_.view();
   if (!core::acl::issuer_of(shown))
-    return report(shown, [prove = core::model::cluster_level(*view) >= core::kLevel4,
-                          done = std::move(done)](core::Result<core::acl::Report> found) {
-      if (found.ok()) found->servers_prove = prove;
+    return report(shown, [done = std::move(done)](core::Result<core::acl::Report> found) {
+      if (found.ok()) found->servers_prove = true;
       done(std::move(found));
     });
   if (!core::server::check_node(*view, asked.sender.node, asked.sender.secret_id).ok())

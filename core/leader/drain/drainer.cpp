@@ -226,7 +226,7 @@ void Drainer::next_batch(const model::TaskGroup& group, const std::vector<AllocP
 }
 
 // A replacement counts once its client has judged its health, either way. Some are never judged: those with
-// health_check = "manual", or on a client of an earlier release. So the wait ends at healthy_deadline, for
+// health_check = "manual". So the wait ends at healthy_deadline, for
 // which a timer is set.
 bool Drainer::waits_for_verdict(const model::Allocation& alloc, Instant now, WallTime wall) {
   if (!model::awaits_verdict(alloc)) return false;

@@ -196,7 +196,6 @@ model::RecordsChanged ProblemTracker::advance(const model::StateView& view, Inst
   for (auto& id : agenda.take_due(now)) unstored_.insert(std::move(id));
   if (go_on_at_ && now < *go_on_at_) return out;
   look_at_nodes(view, now, wall);
-  if (!unstored_.empty() && model::cluster_level(view) < kLevel4) unstored_.clear();
   while (!unstored_.empty() && out.records.size() + out.removed.size() < kProblemsPerEvent) {
     const auto id = std::move(unstored_.extract(unstored_.begin()).value());
     if (agenda.contains(id)) continue;  // it is compared again when that write is applied or lost

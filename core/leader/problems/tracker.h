@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Keeps the list of problems (core/health/problem.h), and from kLevel4 on its records. It watches the nodes
+// Keeps the list of problems (core/health/problem.h), and its records. It watches the nodes
 // itself. HealthTracker reports the jobs, and core/server the servers, backups and certificates. Nothing is
 // written while nothing changes.
 #pragma once

@@ -172,8 +172,7 @@ Result<std::string> filled_in(std::string_view text, const Values& values);
 
 // The variable in the namespace "default" with the method's client secret. Only management tokens read it.
 inline constexpr std::string_view kAuthSecrets = "nomad/auth-methods/";
-// The secrets of tokens are there too, because servers of release 0.2 also let only management tokens read
-// them.
+// The secrets of tokens are there too.
 inline constexpr std::string_view kTokenSecrets = "nomad/auth-methods/~token-";
 inline constexpr const char* kClientSecretItem = "OIDCClientSecret";
 std::string secret_path(const AuthMethod& method);

@@ -64,7 +64,7 @@ bool is_container_wanted(const StateView& view, const NodeId& node, const KeptCo
   if (group == nullptr) return false;
   const auto task = std::ranges::find(group->tasks, kept.task, &Task::name);
   if (task == group->tasks.end()) return false;
-  // A node of release 0.5 takes an in-place revision as it is.
+  // A node of release 0.5 has taken an in-place revision as it was.
   if (container_definition(*job, *group, *task, attachments_as_created(*task)) != kept.definition &&
       container_definition(*job, *group, *task, task->attachments) != kept.definition)
     return false;

@@ -17,7 +17,7 @@ namespace core::model {
 
 inline constexpr std::string_view kLargeFormat = R"({"attachment":1})";
 inline constexpr std::size_t kLargePieceBytes = 256 << 10;
-// In the mode of the one entry that holds a reference. Servers of release 0.4 refuse such a mode.
+// In the mode of the one entry that holds a reference.
 inline constexpr std::uint32_t kLargeMark = 1U << 16;
 
 struct LargeReference {

@@ -230,7 +230,7 @@ struct ClusterCreated {
   std::string cluster_id;
   std::string region;
   std::optional<SchedulerConfig> scheduler = {};
-  std::optional<FeatureLevel> level = {};  // since kLevel3
+  std::optional<FeatureLevel> level = {};
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("ClusterID", &ClusterCreated::cluster_id);

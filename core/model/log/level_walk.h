@@ -2,7 +2,6 @@
 // Finds the highest feature level among the members that an object uses: see needed_level.h.
 #pragma once
 
-#include "core/model/job/connect/connect.h"
 #include "core/model/log/event.h"
 #include "core/model/log/needed_level.h"
 
@@ -37,12 +36,6 @@ FeatureLevel level_among(Marks... marks) {
 
 class LevelWalk {
  public:
-  // Leaves out new values of old members, which a program of any release passes on.
-  static LevelWalk of_members_only() {
-    LevelWalk out;
-    out.with_values_ = false;
-    return out;
-  }
   NeededLevel take() { return std::move(needed_); }
 
   void need(FeatureLevel level, std::string_view feature) {
@@ -59,7 +52,6 @@ class LevelWalk {
         if (is_member_used(object.*member, kUsual.*member)) need(level_among(marks...), name);
       walk(object.*member);
     });
-    if (with_values_) values(object);
   }
 
  private:
@@ -88,42 +80,7 @@ class LevelWalk {
     for (const auto& [name, value] : values) walk(value);
   }
 
-  // Values that are newer than the member that holds them.
-  template <class T>
-  void values(const T&) {}
-  void values(const Job& job) {
-    if (job.everywhere()) need(kLevel2, "type " + quoted(job.type));
-  }
-  void values(const NetworkResource& network) {
-    if (!network.is_host()) need(kLevel2, "network mode " + quoted(network.mode));
-    if (network.in_cluster()) need(kLevel4, "network mode " + quoted(network.mode));
-  }
-  void values(const Task& task) {
-    for (const auto& file : task.templates)
-      if (file.data.find("nomadIngress") != std::string::npos) need(kLevel4, "nomadIngress");
-    if (task.consul.given()) need(kLevel3, "consul in a task");  // also an empty block
-    for (const auto& file : task.templates)
-      if (file.data.find("nomadServicePassing") != std::string::npos) need(kLevel3, "nomadServicePassing");
-  }
-  void values(const Service& service) {
-    if (service.address_mode == AddressMode::alloc_ipv6) need(kLevel3, "address_mode \"alloc_ipv6\"");
-    if (!service.connect.given()) return;
-    if (gateway_of(service)) need(kLevel3, "a gateway");
-    if (const auto sidecar = sidecar_of(service); sidecar && sidecar->proxy.transparent)
-      need(kLevel3, "transparent_proxy");
-  }
-  void values(const ServiceCheck& check) {
-    if (check.address_mode == AddressMode::alloc_ipv6) need(kLevel3, "address_mode \"alloc_ipv6\"");
-  }
-  void values(const Record& record) {
-    if (record.kind == RecordKind::cluster) need(kLevel3, "the cluster's " + record.name);
-    if (record.kind == RecordKind::job_health) need(kLevel3, "the health of jobs");
-    if (record.kind == RecordKind::problem) need(kLevel4, "the list of problems");
-    if (record.kind == RecordKind::name_address) need(kLevel4, "the addresses of names");
-  }
-
   NeededLevel needed_;
-  bool with_values_ = true;
 };
 
 }  // namespace core::model

@@ -2,6 +2,7 @@
 #include "core/model/settings/cluster_level.h"
 
 #include "core/base/text/integer.h"
+#include "core/base/too_old.h"
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
 
@@ -25,23 +26,17 @@ FeatureLevel stored_level(const RecordPtr& record) {
 FeatureLevel cluster_level(const StateView& view) { return stored_level(view.record(kLevelRecord)); }
 
 FeatureLevel node_level(const Node& node) {
-  const auto attribute = [&](const char* name) { return node.attributes.find(name).value_or(""); };
-  return announced_level(attribute(kLevelAttribute), attribute("nomad.version"));
+  const auto announced = node.attributes.find(kLevelAttribute).value_or("");
+  return {parse_integer<std::uint64_t>(announced).value_or(kLevel2.value)};
 }
 
-FeatureLevel announced_level(std::string_view level, std::string_view version) {
-  if (const auto number = parse_integer<std::uint64_t>(level)) return {*number};
-  // Release 0.1 gave its version as 0.1.2, release 0.2 as 1.10.0.
-  return version == "0.1.2" ? kLevel1 : kLevel2;
-}
-
-std::string announced_release(std::string_view release, std::string_view version) {
-  return release.empty() ? release_of(announced_level("", version)) : std::string(release);
+Status check_release(const Node& node) {
+  const auto level = node_level(node);
+  return level >= kOldestLevel ? ok_status() : check_not_too_old("client " + node.name, level);
 }
 
 std::string node_release(const Node& node) {
-  return announced_release(node.attributes.find(kReleaseAttribute).value_or(""),
-                           node.attributes.find("nomad.version").value_or(""));
+  return std::string(node.attributes.find(kReleaseAttribute).value_or(""));
 }
 
 }  // namespace core::model

@@ -23,12 +23,10 @@ Record level_record(FeatureLevel level);
 FeatureLevel stored_level(const RecordPtr& record);
 FeatureLevel cluster_level(const StateView& view);
 FeatureLevel node_level(const Node& node);
+// Refuses the client of a node that is too old. Such a node stays in old data until a newer client registers.
+Status check_release(const Node& node);
 
-// The level of an agent that announces `level`, which is empty before kLevel3, and Nomad's `version`.
-FeatureLevel announced_level(std::string_view level, std::string_view version);
-
-// The release to show for an agent that announces `release`, which is empty before kLevel3, and `version`.
-std::string announced_release(std::string_view release, std::string_view version);
+// Empty for a node that was last seen with release 0.1 or 0.2.
 std::string node_release(const Node& node);
 
 // The contents of kLevelRecord.

@@ -72,8 +72,8 @@ void check_ingress_block(const Ingress& block, Faults& faults) {
 void check_ingress(const Service& service, const TaskGroup& group, Faults& faults) {
   if (service.ingress.empty()) return;
   if (service.meta.contains(kGuardedMeta) && std::ranges::none_of(service.ingress, &Ingress::is_guarded))
-    faults.add(std::string("ingress has lost its allow or basic_auth, which agents and commands before "
-                           "release 0.5 drop. If it is meant to be public, remove ") +
+    faults.add(std::string("ingress has lost its allow or basic_auth, which some API clients "
+                           "drop. If it is meant to be public, remove ") +
                kGuardedMeta + " from the service's meta");
   if (service.provider == kConsul) faults.add("ingress needs provider \"nomad\"");
   if (service.port_label.empty()) faults.add("ingress needs the service's port");

@@ -69,7 +69,7 @@ Feasibility::Feasibility(const Fleet& fleet, const model::Job& job, const model:
     : fleet_(fleet),
       host_volumes_(fleet.view(), job, group, instance),
       csi_(fleet.view(), job, group, instance),
-      level_(fleet.view(), job, group),
+      level_(job, group),
       by_class_(fleet.roster()->classes().size()) {
   if (!alone)
     for (const auto* other : host_volumes_.bound_groups())

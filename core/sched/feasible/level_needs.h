@@ -12,15 +12,13 @@ namespace core::sched {
 
 class LevelNeeds {
  public:
-  // All three references must outlive the object.
-  LevelNeeds(const model::StateView& view, const model::Job& job, const model::TaskGroup& group)
-      : view_(view), job_(job), group_(group) {}
+  // Both references must outlive the object.
+  LevelNeeds(const model::Job& job, const model::TaskGroup& group) : job_(job), group_(group) {}
 
   // Null if the node can run the group. Nodes of one computed class have the same level.
   const std::string* refusal(const model::Node& node);
 
  private:
-  const model::StateView& view_;
   const model::Job& job_;
   const model::TaskGroup& group_;
   std::optional<model::NeededLevel> needed_;  // found when the first node of an earlier release comes up

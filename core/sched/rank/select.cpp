@@ -254,11 +254,6 @@ std::optional<model::AllocMetric> Selector::update_in_place(const model::Allocat
   auto& candidates = this->candidates(group, alloc.name);
   const auto& node = *fleet_.hosts()[*host].node;
   if (!in_reach(job_, node) || candidates.feasibility().refusal(*host) != nullptr) return std::nullopt;
-  // A node of release 0.5 would leave the old files in the mounts.
-  if (const auto* before = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
-      before != nullptr && !model::same_mounted_revisions(*before, *job_.group(alloc.task_group)) &&
-      model::node_level(node) < kLevel6)
-    return std::nullopt;
   release(alloc);
   auto scores = candidates.scores(*host);
   scores.affinity = 0;  // there was no choice

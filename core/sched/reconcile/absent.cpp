@@ -34,7 +34,7 @@ std::optional<WallTime> spared_until(const model::Allocation& alloc, const Setti
   const auto node = setting.view().node(alloc.node_id);
   const auto wanted = model::absence(alloc);
   if (!node || node->drain || wanted.forgives() || wanted.stop_after || !model::may_return(alloc) ||
-      alloc.desired_transition.migrate.value_or(false) || model::cluster_level(setting.view()) < kLevel6)
+      alloc.desired_transition.migrate.value_or(false))
     return std::nullopt;
   const auto until = node->status_updated_at + limits::kRebootAwaited;
   return until - setting.now > kRescheduleWindow ? std::optional(until) : std::nullopt;

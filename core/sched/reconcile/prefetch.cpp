@@ -11,10 +11,9 @@
 namespace core::sched {
 namespace {
 
-// A prestart task may make what another task then fetches, and only nodes of kLevel4 leave that out. The name
+// A prestart task may make what another task then fetches, so the node leaves that out. The name
 // of an image or its login may have changed through a variable.
-bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGroup& group,
-                            FeatureLevel node_level) {
+bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGroup& group) {
   const auto has_variable = [](const auto& option) {
     return (option.first == "image" || option.first == "auth") &&
            option.second.text.find("${") != std::string::npos;
@@ -24,8 +23,7 @@ bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGro
     const auto old = std::ranges::find(before.tasks, task.name, &model::Task::name);
     return model::is_container_driver(task.driver) &&
            (old == before.tasks.end() || old->config != task.config ||
-            old->pushed_image != task.pushed_image ||
-            (node_level >= kLevel4 && std::ranges::any_of(task.config, has_variable)));
+            old->pushed_image != task.pushed_image || std::ranges::any_of(task.config, has_variable));
   };
   const auto is_prestart = [](const model::Task& task) {
     return task.lifecycle && task.lifecycle->hook == model::LifecycleHook::prestart;
@@ -36,7 +34,7 @@ bool has_something_to_fetch(const model::TaskGroup& before, const model::TaskGro
   const auto fetches_image = [&](const model::Task& task) {
     return model::is_container_driver(task.driver) && fetches(task);
   };
-  if (prepared) return node_level >= kLevel4 && std::ranges::any_of(group.tasks, fetches_image);
+  if (prepared) return std::ranges::any_of(group.tasks, fetches_image);
   return std::ranges::any_of(group.tasks, fetches);
 }
 
@@ -60,9 +58,7 @@ bool needs_prefetch(const model::Allocation& alloc, const model::Job& job, const
     return false;
   const auto node = view.node(alloc.node_id);
   if (!node || !node->takes_work() || !wants_same_nodes(*alloc.job, *before, job, group)) return false;
-  const auto level = model::node_level(*node);
-  if (level >= kLevel6 && !model::checked_ports(alloc.job.get(), job, group).empty()) return true;
-  return level >= kLevel3 && has_something_to_fetch(*before, group, level);
+  return !model::checked_ports(alloc.job.get(), job, group).empty() || has_something_to_fetch(*before, group);
 }
 
 }  // namespace
@@ -71,7 +67,7 @@ std::vector<model::AllocPtr> await_prefetch(GroupWork& work, const model::Job& j
                                             const model::StateView& view) {
   std::vector<model::AllocPtr> to_ask;
   const auto update = model::update_of(job, *work.group);
-  if (!update || work.replace.empty() || model::cluster_level(view) < kLevel3) return to_ask;
+  if (!update || work.replace.empty()) return to_ask;
   // The batch after this one fetches while this one starts.
   const auto next = std::min(
       work.replace.size(), 2 * std::min(work.replace.size(), static_cast<std::size_t>(update->max_parallel)));

@@ -96,7 +96,7 @@ Finding examine_backup(const BackupStatus& backup, WallTime now);
 // The faults of one machine. Checks that pass give no finding.
 std::vector<Finding> examine_machine(const AgentFacts& facts);
 // The listed problems, what the agents' own facts add to them, and one finding for each check that passes
-// everywhere. The facts cover how the machines are set up, agents of release 0.3, and what has only just
+// everywhere. The facts cover how the machines are set up, and what has only just
 // begun.
 std::vector<Finding> examine_cluster(const ClusterFacts& given);
 

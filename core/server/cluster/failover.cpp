@@ -15,9 +15,7 @@ namespace core::server {
 namespace {
 
 bool is_node_of(const model::Node& node, const FailedServer& server) {
-  if (const auto id = node.attributes.find(model::kServerAttribute)) return *id == server.id.text;
-  return node.name == server.name && (node.http_addr.starts_with(server.host + ":") ||
-                                      node.http_addr.starts_with("[" + server.host + "]:"));
+  return node.attributes.find(model::kServerAttribute) == server.id.text;
 }
 
 std::set<NodeId> probably_dead(const model::StateView& view, const std::vector<FailedServer>& failed) {

@@ -16,7 +16,6 @@ namespace core::server {
 struct FailedServer {
   ServerId id;
   std::string name;  // of its agent, without the region
-  std::string host;  // its advertised IP address
   friend bool operator==(const FailedServer&, const FailedServer&) = default;
 };
 
@@ -28,8 +27,7 @@ struct Suspects {
   std::set<NodeId> unhurried;
 };
 // The nodes of these servers, those whose certificate is revoked, and those that are being removed. A node
-// names the server of its agent in an attribute. Without that, as in release 0.3, both the name and the
-// address must be the server's.
+// names the server of its agent in an attribute.
 Suspects find_suspects(const model::StateView& view, const std::vector<FailedServer>& failed);
 // Whether the record revokes the certificate of a node, or is about a removal.
 bool changes_suspects(const model::Record& record);

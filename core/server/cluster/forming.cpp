@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/cluster/forming.h"
 
+#include "core/base/too_old.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -87,6 +89,7 @@ Greeting Forming::answer_to(const Greeting& asker, const Known& known) const {
 // differ: after a restore from another cluster's snapshot the id changes, and not every server has applied
 // that yet.
 Status Forming::judge(const Greeting& greeting, const std::string& where, const Known& known) {
+  TRY(check_not_too_old("the server at " + where, greeting.level));
   const auto& own = known.cluster_id;
   if (own.empty() || greeting.cluster_id.empty() || greeting.cluster_id == own) return ok_status();
   if (greeting.knows_you || known.configuration.find(greeting.id) != nullptr) return ok_status();

@@ -75,7 +75,7 @@ class Forming {
 
   Greeting greeting(const Known& known) const;
   Greeting answer_to(const Greeting& asker, const Known& known) const;
-  // Refuses a server of another cluster. `where`: its address.
+  // Refuses a server that is too old, or of another cluster. `where`: its address.
   static Status judge(const Greeting& greeting, const std::string& where, const Known& known);
   // A server that passed judge() answered our greeting.
   Move met(const Greeting& greeting, const Known& known, Instant now);

@@ -23,7 +23,7 @@ struct Greeting {
   std::uint64_t expect = 0;  // bootstrap_expect; 0: it never founds a cluster, only joins one
   bool founded = false;      // it belongs to a cluster, or holds entries of one
   bool knows_you = false;    // in an answer: its configuration has the asking server at that address
-  std::string cluster_id;    // empty: not in a cluster yet, or of an earlier release
+  std::string cluster_id;    // empty: not in a cluster yet
   FeatureLevel level = {};   // 0: not announced
   template <class Visit>
   static void fields(Visit&& visit) {

@@ -43,10 +43,7 @@ RestorePlan plan_restore(const model::StateView* current, const model::StateView
   if (current != nullptr)
     current->each_node([&](const model::NodePtr& node) {
       for (const auto& alloc : current->pick_on(node->id, model::is_live))
-        if (!is_live_in(&snapshot, alloc->id)) {
-          plan.stop.push_back(plan_line(*alloc, *node));
-          if (model::node_level(*node) < kLevel4) plan.stop.back().keeps_disk = false;
-        }
+        if (!is_live_in(&snapshot, alloc->id)) plan.stop.push_back(plan_line(*alloc, *node));
     });
   for (auto* lines : {&plan.stop, &plan.start})
     std::ranges::sort(*lines, {}, [](const auto& line) { return std::tie(line.ns, line.name, line.alloc); });

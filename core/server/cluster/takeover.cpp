@@ -64,9 +64,6 @@ Takeover plan_takeover(const model::StateView& replaced, const model::StateView&
 
 Status check_takeover(const model::StateView& replaced, const model::StateView& restored,
                       const model::SnapshotRestored& event) {
-  if ((event.takeover || event.trial) && model::cluster_level(replaced) < kLevel5)
-    return Error{Errc::rejected,
-                 "takeover and trial need release " + release_of(kLevel5) + " on all servers"};
   if (model::is_trial(replaced)) return ok_status();
   if (!event.trial && model::is_trial(restored))
     return Error{Errc::rejected, "the snapshot is of a trial cluster, so it can only be restored as a trial"};

@@ -60,8 +60,8 @@ struct UpdateNodeStatus {  // a client's heartbeat
   NodeId node;
   std::string secret_id;
   model::NodeStatus status = model::NodeStatus::ready;
-  // The newest epoch in which the node has stopped all that a restore dropped. Clients of 0.3 send none.
-  std::optional<Index> settled = {};
+  // The newest epoch in which the node has stopped all that a restore dropped.
+  Index settled = {};
   std::string instance = {};  // core/model/node/instance.h
   Witnessed witnessed = {};
   template <class Visit>

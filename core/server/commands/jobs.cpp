@@ -251,7 +251,7 @@ Result<Prepared> prepare(const MoveAllocs& command, Setting& s) {
     auto& transition = event.allocs[id];
     transition.elsewhere = true;
     // Replicas run side by side anyway, so one more does no harm, and no request fails.
-    const bool surges = model::cluster_level(s.view) >= kLevel3 && sched::is_crowded_replica(s.view, *alloc);
+    const bool surges = sched::is_crowded_replica(s.view, *alloc);
     (surges ? transition.surge : transition.migrate) = true;
     jobs.emplace(alloc->job_key(), alloc->job);
   }

@@ -14,7 +14,7 @@ Result<Prepared> prepare(const SendSnapshotPiece& command, Setting&) {
 Result<Prepared> prepare(const RestoreSnapshot& command, Setting& s) {
   if (command.snapshot.restore.empty()) return Error{Errc::invalid, "the restore request has no restore ID"};
   auto event = command.snapshot;
-  event.roll_call = model::cluster_level(s.view) >= kLevel4;
+  event.roll_call = true;
   return Prepared(Write{std::move(event), {}});
 }
 

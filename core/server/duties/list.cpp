@@ -25,10 +25,8 @@ model::Event end_drain(State& s, const NodeId& node, const std::string& left_beh
     return event;
   }
   LOG(s.log, warn, "node drain ended before its hand-over", {"node_id", node}, {"left_behind", left_behind});
-  if (model::cluster_level(*s.view) >= kLevel2) {
-    if (const auto last = model::last_drain(s.view->node(node)->events)) event.meta = last->meta;
-    event.meta[model::kLeftBehind] = left_behind;
-  }
+  if (const auto last = model::last_drain(s.view->node(node)->events)) event.meta = last->meta;
+  event.meta[model::kLeftBehind] = left_behind;
   return event;
 }
 

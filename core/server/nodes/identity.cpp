@@ -23,15 +23,13 @@ std::optional<std::string> duplicate_within(const model::Node& node, Duration ti
   return address;
 }
 
-bool binds_members(const model::StateView& view) { return model::cluster_level(view) >= kLevel4; }
-
 }  // namespace
 
 Result<Prepared> prepare(const ReportDuplicate& command, Setting& s) {
   const auto node = s.view.node(command.node);
   if (!node) return Error{Errc::not_found, "node not found"};
   const bool reported = duplicate_within(*node, kDuplicateReportedEvery, s.now).has_value();
-  if (reported || !binds_members(s.view)) return Prepared(Answer{});
+  if (reported) return Prepared(Answer{});
   return Prepared(Write{model::DuplicateRefused{command.node, command.address}, Answer{}});
 }
 
@@ -53,11 +51,10 @@ Result<std::optional<model::CertifiedMember>> check_registration(RegisterNode& c
   if (stored != nullptr && model::contests(node, *stored)) {
     if (seen.holder == Holder::answers) return model::duplicate_of(*stored);
     TRY(model::check_holder_settled(node, *stored, s.now));
-    // The server was behind the leader. One of an earlier release never asks.
-    if (seen.holder == Holder::unasked && binds_members(s.view))
+    // The server was behind the leader.
+    if (seen.holder == Holder::unasked)
       return Error{Errc::conflict, "another agent may be running as node " + node.id.text};
   }
-  if (!binds_members(s.view)) return std::optional<model::CertifiedMember>();
   if (const auto record = s.view.record(model::member_key(seen.member.id)))
     if (const auto* member = model::contents_of<model::ClusterMember>(*record))
       if (!member->node_pool.empty() && node.node_pool == model::kDefaultPool)
@@ -70,7 +67,6 @@ Result<std::optional<model::MemberBound>> check_heartbeat(const UpdateNodeStatus
                                                           const model::Node& node, const Setting& s) {
   using Bind = std::optional<model::MemberBound>;
   TRY(model::check_instance(node, command.instance));
-  if (!binds_members(s.view)) return Bind();
   const auto& sender = command.witnessed.member;
   if (const auto record = sender.id.empty() ? nullptr : s.view.record(model::member_key(sender.id)))
     if (const auto* member = model::contents_of<model::ClusterMember>(*record))

@@ -113,6 +113,7 @@ Result<model::NodePtr> authenticated(const NodeId& id, const std::string& secret
   const auto node = s.view.node(id);
   if (!node) return kNodeNotFound;
   TRY(model::check_secret(*node, secret));
+  TRY(model::check_release(*node));
   return node;
 }
 
@@ -136,6 +137,7 @@ std::vector<model::Evaluation> make_arrival_evals(const model::Node& node, Index
 
 Result<Prepared> prepare(RegisterNode&& command, Setting& s) {
   auto& node = command.node;
+  TRY(model::check_release(node));
   TRY(model::validate(node));
   TRY(model::check_repeated_text(node));
   const auto stored = s.view.node(node.id);
@@ -143,7 +145,6 @@ Result<Prepared> prepare(RegisterNode&& command, Setting& s) {
   TRY(auto member, check_registration(command, stored.get(), s));
   node.computed_class = model::compute_class(node);
   node.status_updated_at = s.now;
-  if (model::cluster_level(s.view) < kLevel4) node.conditions.clear();
   model::trim_conditions(node.conditions);
   model::date_conditions(node.conditions, stored ? stored->conditions : model::Conditions{}, s.now);
   if (stored && node.status == model::NodeStatus::ready && awaits_reports(*stored, s)) {
@@ -295,27 +296,10 @@ bool ends_wait(const model::Allocation& alloc, const model::AllocClientUpdate& u
          (previous && previous->desired_transition.surge.value_or(false));
 }
 
-// Servers of an earlier release would drop these members, and so come to another state.
-void keep_to_level_2(model::AllocClientUpdate& update) {
-  for (auto& [name, task] : update.task_states) {
-    task.checks.clear();
-    task.template_change.reset();
-    task.prefetched.reset();
-  }
-}
-
-void keep_to_level_3(model::AllocClientUpdate& update) {
-  for (auto& [name, task] : update.task_states) {
-    task.lag.reset();
-    for (auto& check : task.checks) check.has_passed = false;
-  }
-}
-
 void date_task_conditions(model::AllocClientUpdate& update, const model::Allocation& alloc,
                           const Setting& s) {
   for (auto& [name, task] : update.task_states) {
     if (task.conditions.empty()) continue;
-    if (model::cluster_level(s.view) < kLevel4) task.conditions.clear();
     model::date_conditions(task.conditions, alloc.task_states.unpack()[name].conditions, s.now);
   }
 }
@@ -326,8 +310,6 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
   TRY(authenticated(command.node, command.secret_id, s));
   model::AllocsUpdatedByClient event{.allocs = {}, .evals = {}};
   std::map<model::JobKey, model::JobPtr> failed, back, awaited;
-  const bool mixed = model::cluster_level(s.view) < kLevel3;
-  const bool has_level_4 = model::cluster_level(s.view) >= kLevel4;
   event.allocs.reserve(command.allocs.size());
   for (auto& reported : command.allocs) {
     const auto alloc = s.view.alloc(reported.id);
@@ -337,11 +319,7 @@ Result<Prepared> prepare(UpdateAllocs&& command, Setting& s) {
     model::trim_report(reported, *alloc);
     call_hooks(&Feature::server, &FeatureTable::check_report, reported.task_states, *alloc, s.view);
     date_task_conditions(reported, *alloc, s);
-    if (has_level_4)
-      model::measure_lag(reported.task_states, alloc->task_states, s.now);
-    else
-      keep_to_level_3(reported);
-    if (mixed) keep_to_level_2(reported);
+    model::measure_lag(reported.task_states, alloc->task_states, s.now);
     const auto& update = event.allocs.emplace_back(std::move(reported));
     if (ends_wait(*alloc, update, s.view))
       if (const auto job = s.view.job(alloc->job_key())) awaited.emplace(alloc->job_key(), job);

@@ -34,7 +34,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobHealth
 Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems& request, const Query&) {
   json::Writer w;
   w.begin_array();
-  for (const auto& problem : health::listed_problems(view, request.now)) encode(w, problem);
+  for (const auto& problem : health::listed_problems(view)) encode(w, problem);
   w.end_array();
   auto known = api::with_known_words("/v1/problems", request.level, w.view());
   return answer_at(view, known ? std::move(*known) : w.take());

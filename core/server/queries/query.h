@@ -84,7 +84,7 @@ struct AskStatus {
 struct ClusterStatus {
   std::string leader;  // empty: none
   std::vector<std::string> peers;
-  std::string cluster_id;  // empty: not in a cluster yet, or of an earlier release
+  std::string cluster_id;  // empty: not in a cluster yet
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Leader", &ClusterStatus::leader);

@@ -127,9 +127,4 @@ Result<Query> from_wire(WireQuery wire) {
   return query;
 }
 
-bool selects(const WireQuery& query) {
-  return !query.filter.empty() || query.reverse || !query.job.empty() || !query.status.empty() || query.all ||
-         !query.choose.empty();
-}
-
 }  // namespace core::server

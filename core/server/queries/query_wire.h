@@ -58,10 +58,6 @@ WireQuery to_wire(const Query& query);
 // Errc::invalid: the kind is unknown, or its arguments do not decode.
 Result<Query> from_wire(WireQuery wire);
 
-// Whether the query filters or reverses a list. Servers of earlier releases ignore that and answer with the
-// whole list.
-bool selects(const WireQuery& query);
-
 // A query's answer on the wire.
 struct QueryReply {
   bool found = false;
@@ -70,7 +66,7 @@ struct QueryReply {
   bool known_leader = true;
   Duration last_contact{};
   std::string next_token;
-  bool selects = false;  // the answering server knows the members that selects() reads
+  bool selects = true;  // without it, a client of 0.6 refuses a filtered list
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Found", &QueryReply::found);

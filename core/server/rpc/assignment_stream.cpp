@@ -78,19 +78,10 @@ std::optional<Assignment> AssignmentStream::next(const model::StateView& view,
 }
 
 std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const model::StateView& view) {
-  // A full request would come back unchanged, and the client would never ask for the order to stop that is
-  // awaited.
-  const bool hold_back = !asked.waits && asked.allocs.size() < limits::kAllocFetchMax;
-  const model::RestoreHold hold(view, asked.node);
-  // Later clients also ask without `waits`, for the source of a migration that has begun.
-  const auto node = view.node(asked.node);
-  const bool obeys = node && model::node_level(*node) >= kLevel3;
   std::vector<model::AllocPtr> out;
   for (const auto& id : asked.allocs) {
     auto alloc = view.alloc(id);
-    if (!alloc || alloc->node_id != asked.node) continue;
-    if (hold_back && !obeys && hold.of(*alloc)) continue;
-    if (!hold_back || !model::awaited_predecessor(*alloc, view)) out.push_back(std::move(alloc));
+    if (alloc && alloc->node_id == asked.node) out.push_back(std::move(alloc));
   }
   return out;
 }

@@ -42,8 +42,7 @@ class AssignmentStream {
   bool copying_ = false;
 };
 
-// The allocations that answer the request. A client of an earlier release starts whatever it gets, so it does
-// not get those that must wait; it asks again with the next item of its stream.
+// The allocations that answer the request.
 std::vector<model::AllocPtr> allocs_to_send(const FetchAllocs& asked, const model::StateView& view);
 
 // The client's side: makes `item` whole. `whole`: the allocations of the last item; they are updated.

@@ -7,7 +7,6 @@
 
 namespace core::server {
 
-// Servers of earlier releases send whole jobs, so the group's part is taken out here, too.
 Result<std::vector<model::AllocPtr>> unpack(FetchedAllocs fetched) {
   if (fetched.job_of.size() != fetched.allocs.size())
     return Error{Errc::corrupt, "invalid response: the numbers of jobs and allocations differ"};

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/model/alloc/kept_container.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/commands/replication.h"
 #include "core/server/feature_table.h"
 #include "core/server/rpc/methods.h"
@@ -170,7 +171,8 @@ Caller caller_of(std::uint16_t method) {
 Status check_node(const model::StateView& view, const NodeId& node, std::string_view secret) {
   const auto known = view.node(node);
   if (!known) return Error{Errc::not_found, "node not found"};
-  return model::check_secret(*known, secret);
+  TRY(model::check_secret(*known, secret));
+  return model::check_release(*known);
 }
 
 bool is_node_query(std::string_view name) {

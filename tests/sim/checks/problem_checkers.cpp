@@ -10,7 +10,6 @@ namespace sim {
 
 std::string check_problems(const core::model::StateView& state, core::WallTime now) {
   using core::health::CauseKind;
-  if (core::model::cluster_level(state) < core::kLevel4) return "";
   std::set<std::string> down, up, listed;
   std::set<core::model::JobKey> jobs;
   state.each_node([&](const core::model::NodePtr& node) {
@@ -19,7 +18,7 @@ std::string check_problems(const core::model::StateView& state, core::WallTime n
     else
       down.insert(node->name);
   });
-  for (const auto& problem : core::health::listed_problems(state, now)) {
+  for (const auto& problem : core::health::listed_problems(state)) {
     if (problem.cause == CauseKind::node_down) listed.insert(problem.name);
     if (problem.cause == CauseKind::node_down && !down.contains(problem.name))
       return "I27: " + problem.id + " is listed, and the node is not down";

@@ -52,7 +52,7 @@ void Archive::carry_out(Node& server, const backup::Output& out) {
 
 void Archive::set_up() {
   fleet_.await(
-      [this] { return fleet_.observed.level() >= core::kLevel3; },
+      [this] { return fleet_.observed.founded(); },
       [this] {
         fleet_.insist(core::server::sealing_command(fleet_.observed.state(), {{"AAAA", kit_text(0)}, {}}));
       });

@@ -79,7 +79,6 @@ std::string check_machine_converged(const Machine& machine) {
 std::string check_service_converged(Service service, const Fleet& fleet) {
   const auto& state = fleet.observed.state();
   const auto job = state.job(job_key(service));
-  if (service == Service::shared && fleet.observed.level() < core::kLevel4) return "";
   if (!job) return "there is no job " + job_key(service).id.text;
   std::int64_t live = 0;
   for (const auto& alloc : state.allocs_of(job_key(service))) {

@@ -37,7 +37,7 @@ void Detection::give_hints(Node& server) {
   std::vector<core::server::FailedServer> failed;
   for (const auto& other : fleet_.cluster.nodes())
     if (!other->alive() || other->paused() || !fleet_.cluster.network().carries(other->id(), server.id()))
-      failed.push_back({other->id(), other->name(), other->name()});
+      failed.push_back({other->id(), other->name()});
   const std::pair hints(server.life(), failed);
   if (std::exchange(hints_[server.name()], hints) != hints)
     server.inform(core::server::ServersFailed{failed});

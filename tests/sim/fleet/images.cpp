@@ -101,7 +101,7 @@ void Images::push(core::Rng& rng) {
 
 // A parameterized job has versions, and places nothing.
 void Images::run_job(core::Rng& rng) {
-  if (fleet_.observed.level() < core::kLevel4) return;
+  if (!fleet_.observed.founded()) return;
   auto job = test::JobBuilder(kImageJob.id.text).type("batch").build();
   job.parameterized.emplace();
   auto& task = job.groups[0].tasks[0];
@@ -244,7 +244,7 @@ void Images::sweep(Machine& machine, const depot::Sweep& request) {
 
 std::string Images::check_kept() const {
   const auto& state = fleet_.observed.state();
-  if (fleet_.observed.level() < core::kLevel6) return "";
+  if (!fleet_.observed.founded()) return "";
   for (const auto& alloc : state.allocs_of(job_key(Service::named))) {
     const auto name = core::model::image_to_keep(alloc->job->group(alloc->task_group)->tasks[0]);
     if (name.empty() || alloc->client_status != core::model::ClientStatus::running) continue;

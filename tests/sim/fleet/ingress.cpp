@@ -29,7 +29,7 @@ void ignore_answer(const core::Result<Answer>&) {}
 
 void Ingress::strike(core::Rng rng) {
   if (!used_) used_ = rng.chance(333);
-  if (!*used_ || fleet_.observed.level() < core::kLevel4 || !rng.chance(600)) return;
+  if (!*used_ || !fleet_.observed.founded() || !rng.chance(600)) return;
   const bool enabled = ingress::settings_of(fleet_.observed.state()).enabled;
   rng.chance(enabled ? 50 : 600) ? configure(!enabled) : run_job(rng);
 }

@@ -179,7 +179,7 @@ void Mesh::look_at(Site& site) {
     running.inbox.clear();
     tunnels.tell(mesh::StreamEnded{});
   }
-  tunnels.tell(fleet_.observed.level() >= core::kLevel4 ? mesh::Input(mesh::ServerHeard{}) : mesh::Wake{});
+  tunnels.tell(fleet_.observed.founded() ? mesh::Input(mesh::ServerHeard{}) : mesh::Wake{});
 }
 
 void Mesh::look() {
@@ -189,8 +189,7 @@ void Mesh::look() {
       add_site(*machine);
   if (std::exchange(restores_, fleet_.observed.restores()) != fleet_.observed.restores())
     restored_at_ = fleet_.world.now();
-  if (fleet_.observed.level() >= core::kLevel4 &&
-      !core::model::ClusterNetwork::of(fleet_.observed.state()).enabled)
+  if (fleet_.observed.founded() && !core::model::ClusterNetwork::of(fleet_.observed.state()).enabled)
     fleet_.submit(core::server::SwitchNetwork{true, kMeshRange}, [](const auto&) {});
   for (const auto& site : sites_) look_at(*site);
   fleet_.require(check_peers());
@@ -313,7 +312,7 @@ std::string Mesh::check_traffic() {
 }
 
 std::string Mesh::check_converged() const {
-  if (!used_ || fleet_.observed.level() < core::kLevel4) return "";
+  if (!used_ || !fleet_.observed.founded()) return "";
   const auto& state = fleet_.observed.state();
   for (const auto& a : sites_) {
     if (a->machine.is_lost) continue;

@@ -22,6 +22,7 @@ class Observed {
   const core::model::StateView& state() const { return *view_; }
   bool begun() const { return view_ != nullptr; }
   core::FeatureLevel level() const;
+  bool founded() const { return level() >= core::kOldestLevel; }
   std::uint64_t restores() const { return restores_; }
   std::size_t allocs() const { return placed_.size(); }
   // As it was placed; null if it never was.

@@ -32,7 +32,7 @@ std::string digest_of(core::ByteView database) {
 void Operator::set_up() {
   for (const auto& machine : fleet_.machines) machine->busy = true;
   const auto all_joined = [this] { return unfinished().empty(); };
-  fleet_.await([this] { return fleet_.observed.level() >= core::kLevel3; },
+  fleet_.await([this] { return fleet_.observed.founded(); },
                [=, this] {
                  for (const auto& machine : fleet_.machines) join(*machine);
                  fleet_.await(all_joined, [this] { register_work(); });
@@ -56,10 +56,9 @@ void Operator::register_work() {
   fleet_.insist(enroll, [run](const Answer&) { run(Service::csi); });
 }
 
-// Below kLevel4 a cluster has only the procedures of release 0.3, and their faults.
 void Operator::act(core::Rng& rng) {
   const auto kind = rng.below(100);
-  const bool upgraded = fleet_.observed.level() >= core::kLevel4;
+  const bool upgraded = fleet_.observed.level() >= core::kOwnLevel;
   if (kind < 12) return archive_.save();
   if (!upgraded && kind < 70) return upgrade();
   if (kind < 27) return restore(rng);

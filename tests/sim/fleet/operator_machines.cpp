@@ -120,10 +120,9 @@ void Operator::put_to_work(Machine& machine) {
 // meanwhile, or about what it says that it has left behind.
 void Operator::maintain(Machine& machine, core::Rng& rng) {
   fleet_.world.say("the operator drains " + machine.name);
-  const auto deadline =
-      rng.chance(200) && fleet_.observed.level() >= core::kLevel4 ? 1s + rng.jitter(10s) : 0s;
+  const auto deadline = rng.chance(200) ? 1s + rng.jitter(10s) : 0s;
   const auto node = [this, &machine] { return fleet_.observed.state().node(machine.node.id); };
-  const bool with_volumes = rng.chance(400) && fleet_.observed.level() >= core::kLevel4;
+  const bool with_volumes = rng.chance(400);
   std::vector<std::string> volumes;
   core::model::each_dynamic_host_volume(fleet_.observed.state(),
                                         [&](const core::model::DynamicHostVolume& volume, const auto&) {

@@ -78,7 +78,7 @@ class History {
  private:
   void set_up() {
     if (options_.servers > 1 && !pair_ && !fleet_.has_resets && world_.rng().chance(700))
-      for (const auto& server : cluster_.nodes()) server->set_level(core::kLevel3);
+      for (const auto& server : cluster_.nodes()) server->set_level(core::kOldestLevel);
     cluster_.start();
     for (auto left = fleet_.has_resets ? 4 : 3 + world_.rng().below(2); left > 0; --left)
       fleet_.machines.push_back(std::make_unique<Machine>(fleet_, fleet_.machines.size() + 1));

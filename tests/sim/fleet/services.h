@@ -16,7 +16,7 @@ enum class Service {
   host,       // a host volume, of which two machines have one; every other edition is sticky
   csi,        // a CSI volume with a single writer
   leased,     // no data, but `stop_on_client_after`
-  shared,     // two groups with two host volumes that the job creates; needs kLevel4
+  shared,     // two groups with two host volumes that the job creates
   ingress,    // the jobs of ingress.h, which come and go
   named,      // in the cluster network, if the history has that (groups.h); so it is not among kServices
   backed,  // its volume has backups, if the history has those (volume_backups.h); not among kServices either

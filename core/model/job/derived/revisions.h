@@ -30,7 +30,7 @@ Revisions mounted_revisions(const Task& task);
 bool same_mounted_revisions(const TaskGroup& a, const TaskGroup& b);
 
 // The servers may have a newer version of an allocation than its node. So the contents that they send have an
-// entry with the task's in-place revisions. Nodes of release 0.5 keep that entry, and ignore it.
+// entry with the task's in-place revisions.
 void add_revisions(const Task& task, AttachmentContents& contents);
 std::string revision_in(const AttachmentContents& contents, const Attach& use);
 

@@ -157,7 +157,7 @@ void VolumeOwner::undelete(const std::string& name, bool forgotten) {
 
 void VolumeOwner::strike(core::Rng rng) {
   const auto volumes = all_volumes();
-  if (volumes.empty() || fleet_.observed.level() < core::kLevel5) return;
+  if (volumes.empty() || !fleet_.observed.founded()) return;
   if (has_instances_ && rng.chance(300)) lose_instance(rng);
   if (has_standbys_ && rng.chance(200)) strike_standby(rng);
   if (rng.chance(150)) begin_on(volumes[rng.below(volumes.size())], any_node(rng), rng);

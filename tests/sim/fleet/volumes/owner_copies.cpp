@@ -46,10 +46,7 @@ void VolumeOwner::shut_down(Machine& machine, core::Rng& rng) {
     });
   };
   machine.agent->standbys().shut_down([=, this, restores = fleet_.observed.restores()](bool announced) {
-    fleet_.world.after({}, [=, this] {
-      switch_off(announced && restores == fleet_.observed.restores() &&
-                 fleet_.observed.level() >= core::kLevel6);
-    });
+    fleet_.world.after({}, [=, this] { switch_off(announced && restores == fleet_.observed.restores()); });
   });
 }
 
@@ -153,7 +150,7 @@ void VolumeOwner::reset_last_machine() {
   auto& rng = fleet_.world.rng();
   auto volumes = all_volumes();
   std::erase_if(volumes, [](const Volume& one) { return one.created_by.empty(); });
-  if (volumes.empty() || fleet_.observed.level() < core::kLevel6) return;
+  if (volumes.empty() || !fleet_.observed.founded()) return;
   if (std::ranges::count(volumes, machine.node.id, &Volume::node) > 0) return operator_.reset(machine, rng);
   act(Action::move, volumes[rng.below(volumes.size())], machine.node.id);
 }

@@ -26,7 +26,7 @@ bool is_from_before_reset(const Machine& machine, const std::string& volume) {
 }  // namespace
 
 void VolumeOwner::look() {
-  if (fleet_.observed.level() < core::kLevel5 || !state().job(job_key(Service::host))) return;
+  if (!fleet_.observed.founded() || !state().job(job_key(Service::host))) return;
   auto before = std::exchange(unsettled_, {});
   for (const auto& [key, survey] : core::server::survey_copies(state()))
     if ((survey.own != nullptr || !survey.rivals.empty()) &&
@@ -173,7 +173,7 @@ std::string VolumeOwner::check_backups(const Volume& volume) const {
 }
 
 std::string VolumeOwner::check_converged() const {
-  if (fleet_.observed.level() < core::kLevel5) return fleet_.volumes.check_converged();
+  if (!fleet_.observed.founded()) return fleet_.volumes.check_converged();
   if (!deleting_.empty()) return "I23: volume " + deleting_.begin()->second.name + " cannot be deleted";
   for (const auto& one : core::procedures::all_procedures(state()))
     if (one.active() && !one.ns.empty() && !one.scheduled)

@@ -13,7 +13,7 @@ void VolumeOwner::add_standby(core::model::Job& job, const std::string& volume) 
   auto& volumes = job.groups.back().volumes;
   if (volumes.contains(volume) && !(fleet_.troubled && rng.chance(100)))
     volumes.at(volume).create->standby = {.every = 3s, .failover = rng.chance(800)};
-  if (volumes.contains(volume) && fleet_.observed.level() >= core::kLevel6 && rng.chance(500))
+  if (volumes.contains(volume) && rng.chance(500))
     volumes.at(volume).create->snapshots = {.keep = 2min, .every = 5s};
 }
 

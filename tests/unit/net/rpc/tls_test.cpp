@@ -114,11 +114,9 @@ TEST_CASE("while a cluster is converted, agents with and without TLS talk to eac
   }
 }
 
-TEST_CASE("with TLS the cluster key is not needed, and admits only where it is said to", "[rpc][tls]") {
+TEST_CASE("with TLS the cluster key is not needed, and admits nobody", "[rpc][tls]") {
   Mutual m(RpcLoopback::server_credentials());
   CHECK_THAT(m.refusal(nullptr), Catch::Contains("RPC without TLS is refused"));
-  m.own->key_suffices = [](Role role) { return role == Role::client; };
-  CHECK(m.refusal(nullptr).empty());
   CHECK_THAT(m.refusal(nullptr, Role::server), Catch::Contains("RPC without TLS is refused"));
   auto options = m.rpc.pool_options();
   options.credentials = nullptr;

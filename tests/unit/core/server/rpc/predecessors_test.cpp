@@ -62,19 +62,6 @@ TEST_CASE("a system job does not wait for its allocations on other nodes", "[ser
   CHECK(Moving(test::JobBuilder().type("system").share()).text() == "");
 }
 
-TEST_CASE("a client of an earlier release gets an allocation when it may start", "[server][assignment]") {
-  Moving m;
-  const auto sent = [&](bool waits) {
-    return server::allocs_to_send({.node = m.to->id, .secret_id = "", .allocs = {m.next}, .waits = waits},
-                                  *m.cluster.snapshot())
-        .size();
-  };
-  CHECK(sent(true) == 1);
-  CHECK(sent(false) == 0);
-  m.put_old(DesiredStatus::stop, ClientStatus::complete);
-  CHECK(sent(false) == 1);
-}
-
 TEST_CASE("the next writer of a CSI volume waits for the last one even if its node is down",
           "[server][assignment]") {
   const std::string mode =
