@@ -4,6 +4,7 @@
 
 #include "cli/import/importer.h"
 #include "core/base/text/integer.h"
+#include "core/model/job/connect/connect.h"
 #include "core/model/job/job.h"
 
 namespace cli::takeover {
@@ -18,9 +19,23 @@ Object submitted_form(Object job) {
   return job;
 }
 
-core::Result<core::model::Job> canonical_job(const Object& job) {
+core::Result<core::model::Job> decoded_job(const Object& job) {
   TRY(const auto document, core::json::parse(submitted_form(job).json(), {.bytes = 64 * core::limits::kMiB}));
-  TRY(auto out, core::model::job_from_api(document.root()));
+  return core::model::job_from_api(document.root());
+}
+
+// Otherwise the first submission of the job's file would replace its allocations.
+Object without_generated_exposure(Object job) {
+  auto decoded = decoded_job(job);
+  if (!decoded.ok()) return job;
+  bool changed = false;
+  for (auto& group : decoded->groups) changed |= core::model::remove_generated_exposure(group);
+  if (changed) job.set("TaskGroups", core::to_json(decoded->groups));
+  return job;
+}
+
+core::Result<core::model::Job> canonical_job(const Object& job) {
+  TRY(auto out, decoded_job(job));
   core::model::canonicalize(out, "global");
   return out;
 }
@@ -33,7 +48,10 @@ bool same_job(const Object& a, const Object& b) {
 class JobImport {
  public:
   JobImport(Importer& importer, Object source, bool starts, bool overlap)
-      : importer_(importer), source_(std::move(source)), starts_(starts), overlap_(overlap) {}
+      : importer_(importer),
+        source_(without_generated_exposure(std::move(source))),
+        starts_(starts),
+        overlap_(overlap) {}
 
   core::Status run() {
     if (has_finished())

@@ -243,7 +243,7 @@ Result<Instance> instance(const model::Service& service, const Source& from) {
                .tags = replaced(canary_tags ? service.canary_tags : service.tags, from),
                .meta = replaced(canary_meta ? service.canary_meta : service.meta, from),
                .tagged_addresses = replaced(service.tagged_addresses, from),
-               .weights = service.weights.value_or(model::ServiceWeights{}),
+               .weights = service.weights.value_or(model::ServiceWeights{}).in_effect(),
                .enable_tag_override = service.enable_tag_override,
                .checks = {}};
   if (!from.places.advertised.empty() && service.address.empty() &&

@@ -152,6 +152,8 @@ struct ServiceCheck {
 // The share of the traffic that an instance gets, by its health.
 struct ServiceWeights {
   std::int64_t passing = 1, warning = 1;
+  // HashiCorp's command sends 0 for a weight that the file leaves out.
+  ServiceWeights in_effect() const { return {passing > 0 ? passing : 1, warning > 0 ? warning : 1}; }
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Passing", &ServiceWeights::passing);

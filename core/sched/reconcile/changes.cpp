@@ -93,12 +93,24 @@ bool same_tasks(const model::Job& before, const TaskGroup& a, const model::Job& 
          });
 }
 
+// HashiCorp's servers drop the Vault policies of a job. They have no effect on a task that logs in.
+void take_policies(Task& task, const Task& next) {
+  auto access = model::vault_access(task);
+  const auto wanted = model::vault_access(next);
+  if (!access.ok() || !*access || !wanted.ok() || !*wanted ||
+      std::ranges::count(task.identities, model::kVaultIdentity, &model::WorkloadIdentity::name) == 0)
+    return;
+  (*access)->policies = (*wanted)->policies;
+  if (to_json(**access) == to_json(**wanted)) task.vault = next.vault;
+}
+
 // HashiCorp's servers write their default identities for Vault and Consul into a job, so an imported job has
 // them and its file has not. A task that never sees such an identity is not replaced when it goes.
 TaskGroup without_removed_logins(TaskGroup group, const TaskGroup& next) {
   for (auto& task : group.tasks) {
     const auto other = std::ranges::find(next.tasks, task.name, &Task::name);
     if (other == next.tasks.end()) continue;
+    take_policies(task, *other);
     std::erase_if(task.identities, [&](const model::WorkloadIdentity& identity) {
       return (identity.name == model::kVaultIdentity || identity.name == model::kConsulIdentity) &&
              !identity.is_delivered() &&
@@ -115,8 +127,8 @@ bool needs_replacement(const model::Job& before, const model::Job& after, std::s
   const auto* b = after.group(group_name);
   if (!a || !b || !same_marked(before, after, kReplacesTask)) return true;
   if (same_tasks(before, *a, after, *b)) return false;
-  return !same_tasks(before, without_removed_logins(model::normal_form(*a), *b), after,
-                     model::normal_form(*b));
+  const auto next = model::normal_form(*b);
+  return !same_tasks(before, without_removed_logins(model::normal_form(*a), next), after, next);
 }
 
 VersionOrder version_order(const model::Allocation& alloc) {

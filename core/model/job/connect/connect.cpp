@@ -180,6 +180,30 @@ std::string proxy_port(const Service& service, const SidecarService& sidecar) {
   return sidecar.port.empty() ? std::string(kProxyName) + service.name : sidecar.port;
 }
 
+bool remove_generated_exposure(TaskGroup& group) {
+  constexpr std::size_t kHashDigits = 6;
+  bool found = false;
+  for (auto& service : group.services) {
+    auto connect = connect_of(service);
+    if (!connect.ok() || !*connect || !(*connect)->sidecar) continue;
+    const auto prefix = "svc_" + service.name + "_ck_";
+    for (auto& check : service.checks) {
+      const auto is_its_path = [&](const ExposedPath& one) {
+        return one.path == check.path && one.listener == check.port_label;
+      };
+      if (!check.expose || std::erase_if((*connect)->sidecar->proxy.expose.paths, is_its_path) == 0) continue;
+      found = true;
+      service.connect = to_json(**connect);
+      if (!check.port_label.starts_with(prefix) || check.port_label.size() != prefix.size() + kHashDigits)
+        continue;
+      const auto label = std::exchange(check.port_label, {});
+      for (auto& network : group.networks)
+        std::erase_if(network.dynamic_ports, [&](const Port& port) { return port.label == label; });
+    }
+  }
+  return found;
+}
+
 void add_proxies(TaskGroup& group) {
   if (group.networks.empty()) return;  // validate() refuses the group
   for (auto& service : group.services) {

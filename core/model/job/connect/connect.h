@@ -183,6 +183,9 @@ std::string lan_port(const Service& service);
 // Adds to the group the proxy tasks that its services ask for, their ports, and the ports of checks with
 // `expose`. Tasks and ports that exist already are left as they are. Part of canonicalize().
 void add_proxies(TaskGroup& group);
+// Removes the paths and the ports that HashiCorp's servers have added for checks with `expose`, so that the
+// group is what its file gives here. False if there are none.
+bool remove_generated_exposure(TaskGroup& group);
 // A port of Envoy's own, on loopback. In a network of the group it is `first` plus the place of the task. In
 // the node's network it is the static port of the service, or 0 for any free one.
 std::int64_t envoy_port(int first, const TaskGroup& group, const Task& proxy, const Service& service);

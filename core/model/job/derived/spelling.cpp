@@ -173,6 +173,7 @@ void normalize_connect(Connect& connect, bool has_own_network) {
 void normalize_services(std::vector<Service>& services, bool has_own_network) {
   for (auto& service : services) {
     if (service.on_update.empty()) service.on_update = OnUpdate::require_healthy;
+    if (service.weights) service.weights = service.weights->in_effect();
     service.connect = reencoded<Connect>(
         service.connect.raw(), [&](Connect& connect) { normalize_connect(connect, has_own_network); });
     for (auto& check : service.checks) {

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/job/connect/connect.h"
 #include "core/sched/reconcile/changes.h"
 
 namespace {
@@ -83,4 +84,42 @@ TEST_CASE("an imported job loses the identity that its servers added without a r
   CHECK(core::sched::needs_replacement(file, imported, "g"));
   identity.file = true;
   CHECK(core::sched::needs_replacement(imported, file, "g"));
+}
+
+TEST_CASE("a weight that a file leaves out is 1", "[model][job]") {
+  const auto stored = spelt_job(R"({"ID":"web","TaskGroups":[{"Name":"g","Tasks":[{"Name":"t"}],
+    "Services":[{"Name":"s","Weights":{"Passing":5,"Warning":1}}]}]})");
+  auto job = stored;
+  const auto warning = GENERATE(0, 2);
+  job.groups[0].services[0].weights->warning = warning;
+  core::model::keep_spelling(job, stored);
+  CHECK(core::model::same_spec(job, stored) == (warning == 0));
+}
+
+TEST_CASE("Vault policies replace only a task that does not log in", "[model][job]") {
+  auto stored = spelt_job(kServerSpelling);
+  auto job = spelt_job(kOwnSpelling);
+  job.groups[0].tasks[0].vault = std::string(R"({"Role":"r","Policies":["db"]})");
+  CHECK(core::sched::needs_replacement(stored, job, "g"));
+  stored.groups[0].tasks[0].identities.emplace_back().name = core::model::kVaultIdentity;
+  CHECK_FALSE(core::sched::needs_replacement(stored, job, "g"));
+  job.groups[0].tasks[0].vault = std::string(R"({"Role":"other","Policies":["db"]})");
+  CHECK(core::sched::needs_replacement(stored, job, "g"));
+}
+
+TEST_CASE("an imported check with expose is what its file gives", "[model][job]") {
+  const auto file = spelt_job(R"({"ID":"web","TaskGroups":[{"Name":"g","Tasks":[{"Name":"t"}],
+    "Networks":[{"Mode":"bridge"}],
+    "Services":[{"Name":"s","PortLabel":"80","Connect":{"SidecarService":{}},
+      "Checks":[{"Name":"c","Type":"http","Path":"/up","Expose":true}]}]}]})");
+  const auto* const imported = R"({"ID":"web","TaskGroups":[{"Name":"g","Tasks":[{"Name":"t"}],
+    "Networks":[{"Mode":"bridge","DynamicPorts":[{"Label":"svc_s_ck_0a1b2c","To":-1}]}],
+    "Services":[{"Name":"s","PortLabel":"80","Connect":{"SidecarService":{"Proxy":{"Expose":{"Paths":[
+        {"Path":"/up","LocalPathPort":80,"ListenerPort":"svc_s_ck_0a1b2c"}]}}}},
+      "Checks":[{"Name":"c","Type":"http","Path":"/up","Expose":true,"PortLabel":"svc_s_ck_0a1b2c"}]}]}]})";
+  CHECK(core::sched::needs_replacement(spelt_job(imported), file, "g"));
+  auto job = core::model::job_from_api(core::json::parse(imported).value().root()).value();
+  CHECK(core::model::remove_generated_exposure(job.groups[0]));
+  core::model::canonicalize(job, "global");
+  CHECK_FALSE(core::sched::needs_replacement(job, file, "g"));
 }
