@@ -16,6 +16,9 @@ inline constexpr const char* kProjectMeta = "compose_project";
 inline constexpr const char* kOneOffMeta = "compose_run";
 // A key of a task's meta, with its compose::ServiceImage as JSON, or "unknown".
 inline constexpr const char* kImageMeta = "compose_image";
+// A key of a task's meta: a JSON list of paths of the node, which none of its writable mounts may lead to,
+// into or above. Only the node can tell that, because of links. Nodes of 0.6 ignore it.
+inline constexpr const char* kProtectedPathsMeta = "protected_paths";
 
 // Unless a node sets max_kill_timeout. The move of a volume waits 15 minutes for a task to stop.
 inline constexpr Duration kGracePeriodMax = 10min;

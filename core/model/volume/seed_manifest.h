@@ -7,7 +7,6 @@
 
 namespace core::model {
 
-// Nodes of release 0.5 skip the name at the top of a volume, since it begins with kSeedRecordFile.
 inline constexpr std::string_view kSeedManifestFile = ".nomad-seed.manifest";
 inline constexpr std::size_t kSeedCheckoutBytes = 8;
 

@@ -2,6 +2,7 @@
 #include "agent/client/drivers/docker/policy.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include <fcntl.h>
 
@@ -10,6 +11,7 @@
 #include "agent/client/posix.h"
 #include "core/base/json.h"
 #include "core/base/limits.h"
+#include "core/model/job/properties.h"
 
 namespace agent::client::docker {
 namespace {
@@ -56,6 +58,33 @@ core::Result<std::string> source_of(const Mount& mount, const TaskDirs& dirs, co
   TRY(const auto directory, paths::open_root(source));
   TRY(auto exact, paths::real_path(directory.number()));
   return pins.add(std::move(exact), rules);
+}
+
+// Compares files and not names, so it also sees a folder that is mounted twice.
+core::Result<bool> leads_into(const std::string& path, const std::string& folder) {
+  std::error_code error;
+  auto real = std::filesystem::weakly_canonical(path, error);
+  const auto other = error ? real : std::filesystem::weakly_canonical(folder, error);
+  if (error) return Error{Errc::io, "cannot compare " + path + " with " + folder + ": " + error.message()};
+  for (; real != other && !std::filesystem::equivalent(real, other, error); real = real.parent_path())
+    if (!real.has_relative_path()) return false;
+  return true;
+}
+
+core::Status check_unprotected(const Mount& mount, const core::model::Task& task) {
+  const auto listed = task.meta.find(core::model::kProtectedPathsMeta);
+  if (listed == task.meta.end() || mount.has("ro")) return core::ok_status();
+  TRY(const auto protected_paths, core::from_json<std::vector<std::string>>(listed->second));
+  for (const auto& path : protected_paths) {
+    TRY(const auto is_inside, leads_into(mount.source, path));
+    TRY(const auto contains, leads_into(path, mount.source));
+    if (is_inside || contains)
+      return Error{Errc::denied, core::quoted(mount.source) + " shares files with " + core::quoted(path) +
+                                     " on this node, which the task must not write to; mount something else "
+                                     "at " +
+                                     mount.target + ", or make that mount read-only"};
+  }
+  return core::ok_status();
 }
 
 // A volume is pinned if a task can change a part of its path, or to make the mounts below it read-only too,
@@ -126,6 +155,7 @@ core::Result<core::container::Spec> container_spec(const TaskSpec& spec, const O
       if (!paths::find_on_node(mount.source).ok()) continue;  // an engine would create a directory
     } else if (binds) {
       TRY(mount.source, source_of(mount, spec.dirs, policy, pins));
+      TRY(check_unprotected(mount, *spec.task));
     }
     out.mounts.push_back(std::move(mount));
   }

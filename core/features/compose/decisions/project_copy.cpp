@@ -11,9 +11,13 @@
 #include "core/features/compose/job/folders.h"
 #include "core/features/compose/read/scalars.h"
 #include "core/features/ingress/requested_routes.h"
+#include "core/features/network/model/isolation.h"
+#include "core/model/job/properties.h"
 
 namespace core::compose {
 namespace {
+
+using Kind = container::Mount::Kind;
 
 constexpr const char* kDataFromMeta = "compose_data_from";
 constexpr const char* kForeignHostsMeta = "compose_foreign_hosts";  // of the original, in case that goes
@@ -50,26 +54,34 @@ std::set<std::string> claims_of_service(model::Job job, const std::string& name)
   return claims_of(job);
 }
 
-// The paths of the node and the volumes of its engine that the job's containers mount.
+// The paths of the node and the volumes of its engine that the task's container mounts.
+std::vector<container::Mount> outside_mounts(const model::Task& task) {
+  auto options = container::read_options(container::config_text(task), true);
+  if (!options.ok()) return {};  // no container
+  auto& out = options->spec.mounts;
+  std::erase_if(out, [](const auto& mount) { return mount.kind == Kind::tmpfs || mount.source.empty(); });
+  for (auto& mount : out)
+    if (mount.kind == Kind::bind) mount.source = cleaned_path(mount.source);
+  return std::move(out);
+}
+
 std::vector<container::Mount> outside_mounts(const model::Job& job) {
   std::vector<container::Mount> out;
   for (const auto& group : job.groups)
-    for (const auto& task : group.tasks) {
-      auto options = container::read_options(container::config_text(task), true);
-      if (!options.ok()) continue;  // no container
-      for (auto& mount : options->spec.mounts) {
-        if (mount.kind == container::Mount::Kind::tmpfs || mount.source.empty()) continue;
-        if (mount.kind == container::Mount::Kind::bind) mount.source = cleaned_path(mount.source);
-        out.push_back(std::move(mount));
-      }
-    }
+    for (const auto& task : group.tasks) out.append_range(outside_mounts(task));
   return out;
+}
+
+// An agent that watches the whole node has no data there.
+bool may_have_data(const container::Mount& mount) { return mount.source != "/" || !mount.has("ro"); }
+bool is_of_node(const container::Mount& mount) {
+  return mount.kind == Kind::bind && mount.source.starts_with('/');
 }
 
 // Volumes of the engine with two names may have one device, such as a share of an NFS server.
 bool share_files(const container::Mount& a, const container::Mount& b) {
   if (a.kind != b.kind) return false;
-  if (a.kind == container::Mount::Kind::bind)
+  if (a.kind == Kind::bind)
     return drafting::is_below(a.source, b.source) || drafting::is_below(b.source, a.source);
   const bool in_memory = a.volume_options.contains("type") && a.volume_options.at("type") == "tmpfs";
   return a.source == b.source ||
@@ -80,8 +92,7 @@ Status check_outside_mounts(const std::string& source, const model::Job& origina
   const auto theirs = outside_mounts(original);
   for (const auto& mount : outside_mounts(job))
     for (const auto& other : theirs)
-      // An agent that watches the whole node has no data there.
-      if (!mount.has("ro") && share_files(mount, other) && !(other.source == "/" && other.has("ro")))
+      if (!mount.has("ro") && share_files(mount, other) && may_have_data(other))
         return Error{
             Errc::rejected,
             std::format("The project would write to {} of {} itself, and not to a copy; mount something "
@@ -90,9 +101,36 @@ Status check_outside_mounts(const std::string& source, const model::Job& origina
   return ok_status();
 }
 
+// Another path may be a link to one of these.
+void protect_paths(const std::string& paths, model::Job& job) {
+  const auto writes_to_node = [](const auto& mount) { return is_of_node(mount) && !mount.has("ro"); };
+  const auto heeds_them = model::node_level_constraint(kLevel7);
+  for (auto& group : job.groups)
+    for (auto& task : group.tasks) {
+      if (std::ranges::none_of(outside_mounts(task), writes_to_node)) continue;
+      task.meta[model::kProtectedPathsMeta] = paths;
+      if (!std::ranges::contains(group.constraints, heeds_them)) group.constraints.push_back(heeds_them);
+    }
+}
+
+void protect_paths_of(const model::Job& original, model::Job& job) {
+  std::set<std::string> paths;
+  for (const auto& mount : outside_mounts(original))
+    if (is_of_node(mount) && may_have_data(mount)) paths.insert(mount.source);
+  if (!paths.empty()) protect_paths(to_json(std::vector(std::from_range, paths)), job);
+}
+
+// The folders of an original that is down are still there.
+void keep_protected_paths(const model::Job& registered, model::Job& job) {
+  for (const auto& group : registered.groups)
+    for (const auto& task : group.tasks)
+      if (const auto paths = task.meta.find(model::kProtectedPathsMeta); paths != task.meta.end())
+        return protect_paths(paths->second, job);
+}
+
 }  // namespace
 
-Status check_no_shared_writes(const model::Job& original, const model::Job& job) {
+Status prevent_shared_writes(const model::Job& original, model::Job& job) {
   for (const auto& group : job.groups)
     for (const auto& [label, request] : group.volumes)
       for (const auto& theirs : original.groups)
@@ -101,7 +139,9 @@ Status check_no_shared_writes(const model::Job& original, const model::Job& job)
             return Error{Errc::rejected, "The project would write to volume " + quoted(request.source) +
                                              " of " + original.id.text +
                                              " itself, and not to a copy; remove its `name` or `external`"};
-  return check_outside_mounts(original.id.text, original, job);
+  TRY(check_outside_mounts(original.id.text, original, job));
+  protect_paths_of(original, job);
+  return ok_status();
 }
 
 std::string copied_project(const model::Job& job) {
@@ -111,7 +151,8 @@ std::string copied_project(const model::Job& job) {
 
 Result<std::vector<std::string>> make_copy_of(const std::string& source, const model::Job* original,
                                               const model::Job* registered, model::Job& job) {
-  if (original != nullptr) TRY(check_no_shared_writes(*original, job));
+  if (original != nullptr) TRY(prevent_shared_writes(*original, job));
+  if (original == nullptr && registered != nullptr) keep_protected_paths(*registered, job);
   // Only the volumes of the original are left. It has probably had the files of this new copy.
   if (original == nullptr && registered == nullptr) TRY(check_outside_mounts(source, job, job));
   std::set<std::string> said;

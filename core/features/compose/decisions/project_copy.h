@@ -3,8 +3,8 @@
 #pragma once
 
 #include <string>
-
 #include <vector>
+
 #include "core/model/job/job.h"
 
 namespace core::compose {
@@ -13,11 +13,12 @@ namespace core::compose {
 std::string copied_project(const model::Job& job);
 
 // Errc::rejected if the job would write to a volume, or to a path of a node, that the original mounts.
-Status check_no_shared_writes(const model::Job& original, const model::Job& job);
+// Otherwise has its nodes refuse the paths that lead there through links.
+Status prevent_shared_writes(const model::Job& original, model::Job& job);
 
 // Notes `source` in the job, and removes what belongs to that project alone: backups, and the routes for its
 // domains. Returns a sentence for each removal. `original` is its job, and `registered` the present version
-// of this one; either may be null. Fails as check_no_shared_writes() does.
+// of this one; either may be null. Fails as prevent_shared_writes() does.
 Result<std::vector<std::string>> make_copy_of(const std::string& source, const model::Job* original,
                                               const model::Job* registered, model::Job& job);
 

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/job/properties.h"
 #include "tests/unit/agent/client/rig.h"
 
 using namespace test;
@@ -48,6 +49,32 @@ TEST_CASE("no container is created while a link is in place of one of its direct
   const auto body = container_spec(rig.spec(), {}, {}, pins);
   REQUIRE_FALSE(body.ok());
   CHECK_THAT(body.error().detail, Catch::StartsWith("cannot mount a task directory that was replaced"));
+}
+
+TEST_CASE("no writable mount leads to a protected path", "[driver][docker][confine]") {
+  PolicyRig rig;
+  const TempDir other;
+  const auto [target, below, option, is_refused] =
+      GENERATE(table<std::string, std::string, std::string, bool>({
+          {"orders", "", "rw", true},
+          {"orders", "/new/folder", "rw", true},
+          {".", "", "rw", true},
+          {"orders", "", "ro", false},
+          {".", "/orders-staging", "rw", false},
+      }));
+  CAPTURE(target, below, option);
+  REQUIRE(::mkdir((rig.outside / "orders").c_str(), 0755) == 0);
+  REQUIRE(::symlink((rig.outside / target).c_str(), (other / "link").c_str()) == 0);
+  auto spec = rig.spec();
+  auto task = *spec.task;
+  task.meta[core::model::kProtectedPathsMeta] = core::to_json(std::vector{rig.outside / "orders"});
+  spec.task = &task;
+  Options options;
+  options.spec.mounts = {{.source = other / "link" + below, .target = "/data", .options = {option}}};
+  core::container::Policy policy;
+  policy.volumes = true;
+  Pins pins(rig.dirs.alloc(), "main");
+  CHECK(container_spec(spec, options, policy, pins).ok() == !is_refused);
 }
 
 TEST_CASE("an image is loaded only from a file of the task", "[driver][docker][confine]") {

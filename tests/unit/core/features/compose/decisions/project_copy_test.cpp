@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "core/model/job/properties.h"
 #include "tests/unit/core/features/compose/translated_job.h"
 
 using namespace core;
@@ -44,4 +45,20 @@ TEST_CASE("a new copy writes to no path of a node if the original's job is gone"
   const auto made = compose::make_copy_of("shop", nullptr, nullptr, copy);
   REQUIRE_FALSE(made.ok());
   CHECK_THAT(made.error().detail, Catch::Contains("would write to \"/srv/orders\" of shop itself"));
+}
+
+TEST_CASE("the nodes of a copy are told the paths of the original, also after it has gone", "[compose]") {
+  const auto original = mounting("shop", "'/srv/orders:/a'");
+  const auto paths_of = [](const model::Job& job) {
+    const auto& meta = job.groups[0].tasks[0].meta;
+    return meta.contains(model::kProtectedPathsMeta) ? meta.at(model::kProtectedPathsMeta) : "";
+  };
+  auto copy = mounting("staging", "'/srv/link:/a'"), later = copy;
+  REQUIRE(compose::make_copy_of("shop", &original, nullptr, copy).ok());
+  CHECK(paths_of(copy) == R"(["/srv/orders"])");
+  REQUIRE(compose::make_copy_of("shop", nullptr, &copy, later).ok());
+  CHECK(later == copy);
+  auto reader = mounting("staging", "'/srv/link:/a:ro'");
+  REQUIRE(compose::make_copy_of("shop", &original, nullptr, reader).ok());
+  CHECK(paths_of(reader) == "");
 }
