@@ -109,7 +109,6 @@ core::Result<int> list_kept_images(Call& call) {
   return 0;
 }
 
-// Servers of an earlier release lack the route.
 void warn_of_unkept_images(const Call& call) {
   const auto reply = call.get(kListingImages, "/v1/images/kept");
   if (!reply.ok()) return;

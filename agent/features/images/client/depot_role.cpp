@@ -72,26 +72,21 @@ std::unique_ptr<SetupStep> DepotRole::get(const core::model::ImageKey& image,
   return wait;
 }
 
-// Servers of an earlier release keep no logins.
 void DepotRole::login(const core::AllocId& alloc, const std::string& registry,
                       net::uv::Done<core::model::RegistryLogin> done) {
   link_.ask(core::model::FetchRegistryLogin{alloc, registry}, kLoginAnswerTime,
             [done = std::move(done)](const core::Result<core::Bytes>& body) {
-              if (!body.ok() && body.error().code == core::Errc::unsupported)
-                return done(core::model::RegistryLogin{});
               done(net::rpc::decoded<core::model::RegistryLogin>(body));
             });
 }
 
-// Servers of an earlier release keep no copies.
 void DepotRole::find_kept(const core::AllocId& alloc, const std::string& name,
                           net::uv::Done<core::model::ImageKey> done) {
   link_.ask(core::model::FindKeptImage{alloc, name}, kLoginAnswerTime,
             [done = std::move(done)](const core::Result<core::Bytes>& body) {
               if (body.ok()) return done(net::rpc::decoded<core::model::ImageKey>(body));
               const auto& error = body.error();
-              if (error.code == core::Errc::unsupported || error.code == core::Errc::not_found)
-                return done(core::Error{core::Errc::not_found, error.detail});
+              if (error.code == core::Errc::not_found) return done(error);
               done(core::Error{core::Errc::unavailable, "the servers do not answer: " + error.detail});
             });
 }

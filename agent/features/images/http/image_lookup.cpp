@@ -56,7 +56,6 @@ core::Status look_up_image(const Call& call) {
     if (!view.ok()) return call.fail(view.error());
     const auto node = cs::plan_lookup(**view, call.ns(), asked);
     if (!node.ok()) return call.fail(409, node.error().detail);
-    if (!*node) return call.ok(core::to_json(core::model::ImageLookupState{.done = true}));
     asked.pushed.empty() ? pass_lookup_with_login(call, (*node)->id, asked)
                          : pass_lookup_on(call, (*node)->id, asked);
   });

@@ -46,8 +46,6 @@ core::Status store_registry_login(const Call& call) {
   TRY(const auto login, body_as<core::model::RegistryLogin>(call));
   if (login.user.empty() || login.password.empty())
     return core::invalid("a login needs a Username and a Password");
-  if (!call.api().self.level || call.api().self.level() < core::kLevel4)
-    return core::Error{core::Errc::rejected, "logins can be stored once all servers have release 0.4"};
   command.items = {{"username", login.user}, {"password", login.password}};
   TRY(core::model::check_variable_items(command.items));
   call.write(std::move(command), registry_write_answer);

@@ -30,7 +30,7 @@ struct ImageLookup {
 };
 
 struct ImageLookupState {
-  NodeId node = {};  // empty: the nodes have an earlier release
+  NodeId node = {};  // empty: the node cannot look up images
   std::string node_name = {}, progress = {}, error = {};
   bool done = false;
   ImageFacts facts = {};

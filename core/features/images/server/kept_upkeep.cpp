@@ -35,9 +35,7 @@ bool runs_image(const model::StateView& view, const model::KeptImage& image) {
   });
 }
 
-bool can_export(const model::NodePtr& node) {
-  return node && !node->away() && model::node_level(*node) >= kLevel6;
-}
+bool can_export(const model::NodePtr& node) { return node && !node->away(); }
 
 void add_image_jobs(model::KeptImage& image, const std::vector<JobId>& jobs) {
   for (const auto& job : jobs)
@@ -221,7 +219,6 @@ std::vector<model::Event> KeptImageUpkeep::advance(Setting& s, Instant now) {
   if (agenda.take_due(now).empty()) return out;
   const auto& view = s.view;
   auto uses = current_uses(view);
-  if (model::cluster_level(view) < kLevel6) return out;
   const auto fitting = within_budget(view, uses);
   const bool enabled = model::image_budget(view) > 0;
   std::size_t count = 0;

@@ -8,7 +8,6 @@
 #include "core/base/limits/images.h"
 #include "core/features/images/model/names.h"
 #include "core/features/images/model/pinning.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/stored_record.h"
 #include "core/sched/rank/pools.h"
@@ -53,7 +52,7 @@ ImagePlaces::ImagePlaces(const model::StateView& view, std::string ns) : view_(v
 }
 
 bool ImagePlaces::allows(const model::Node& node) const {
-  return pools_ && model::node_level(node) >= level_ && sched::may_use_pool(*pools_, node.node_pool);
+  return pools_ && sched::may_use_pool(*pools_, node.node_pool);
 }
 
 model::NodePtr ImagePlaces::best(const std::vector<model::ImageCopy>& taken) const {
@@ -91,12 +90,12 @@ std::vector<model::NodePtr> image_holders(const model::StateView& view, const mo
 }
 
 bool has_all_copies(const model::StateView& view, const model::PushedImage& image) {
-  return count_copies(view, ImagePlaces(view, image), image).complete >= model::kImageCopies;
+  return count_copies(view, ImagePlaces(view, image.key.ns), image).complete >= model::kImageCopies;
 }
 
 std::optional<model::ImageCopiesChanged> repair_copies(const model::StateView& view,
                                                        const model::PushedImage& image) {
-  const ImagePlaces places(view, image);
+  const ImagePlaces places(view, image.key.ns);
   const auto count = count_copies(view, places, image);
   model::ImageCopiesChanged out{.image = image.key};
   std::size_t kept = 0;
@@ -137,8 +136,6 @@ Result<std::string> check_push(const model::StateView& view, const std::string& 
 
 Result<model::ImagePushPlan> plan_push(const model::StateView& view, const std::string& ns,
                                        const model::ImagePush& push) {
-  if (model::cluster_level(view) < kLevel4)
-    return Error{Errc::rejected, "images can be pushed once all servers have release 0.4"};
   TRY(check_push(view, ns, push));
   const ImagePlaces places(view, ns);
   const auto blobs = push.content.blobs();
@@ -159,8 +156,8 @@ Result<model::ImagePushPlan> plan_push(const model::StateView& view, const std::
     most = bytes;
   }
   if (!chosen)
-    return Error{Errc::conflict, "no node can keep the image: namespace " + quoted(ns) +
-                                     " has no ready and eligible node of release 0.4 or later"};
+    return Error{Errc::conflict,
+                 "no node can keep the image: namespace " + quoted(ns) + " has no ready and eligible node"};
   model::ImagePushPlan out{chosen->id, chosen->name};
   const auto& built_for = push.content.architecture;
   bool runs = built_for.empty() || built_for == "386";
@@ -182,17 +179,13 @@ Result<model::NodePtr> plan_lookup(const model::StateView& view, const std::stri
   };
   for (const auto& id : asked.nodes) add(view.node(id));
   if (asked.nodes.empty()) view.each_node(add);
-  const auto is_new = [](const model::NodePtr& node) { return model::node_level(*node) >= kLevel5; };
-  if (model::cluster_level(view) < kLevel5 || (!nodes.empty() && std::ranges::none_of(nodes, is_new)))
-    return model::NodePtr();
   if (const auto image = model::image_in(view.record(model::image_key({ns, asked.pushed}))))
     nodes = image_holders(view, *image);
   if (nodes.empty())
     return Error{Errc::conflict, asked.pushed.empty()
                                      ? "no ready and eligible node has the driver " + quoted(asked.driver)
                                      : "no node that has the pushed image is up; push it again"};
-  const auto chosen = std::ranges::find_if(nodes, is_new);
-  return chosen == nodes.end() ? nullptr : *chosen;
+  return nodes.front();
 }
 
 }  // namespace core::server

@@ -17,11 +17,6 @@ class ImagePlaces {
  public:
   // `view` must outlive the object.
   ImagePlaces(const model::StateView& view, std::string ns);
-  // A node of an earlier release would not let a kept image give way when its disk fills.
-  ImagePlaces(const model::StateView& view, const model::PushedImage& image)
-      : ImagePlaces(view, image.key.ns) {
-    if (!image.was_pushed()) level_ = kLevel6;
-  }
 
   // Only nodes on which the namespace may run jobs get to see its images.
   bool allows(const model::Node& node) const;
@@ -34,7 +29,6 @@ class ImagePlaces {
  private:
   const model::StateView& view_;
   std::string ns_;
-  FeatureLevel level_ = kLevel4;                // that a node needs
   std::optional<model::NamespacePools> pools_;  // unset: the namespace is missing or cannot be read
 };
 
@@ -54,7 +48,7 @@ Result<std::string> check_push(const model::StateView& view, const std::string& 
 Result<model::ImagePushPlan> plan_push(const model::StateView& view, const std::string& ns,
                                        const model::ImagePush& push);
 
-// Chooses the node that answers, and sets `asked.pushed`. Null if only nodes of an earlier release could.
+// Chooses the node that answers, and sets `asked.pushed`.
 Result<model::NodePtr> plan_lookup(const model::StateView& view, const std::string& ns,
                                    model::ImageLookup& asked);
 

@@ -19,7 +19,7 @@ namespace {
 
 std::string pinned_name(const std::string& title) { return title + "@" + oci::digest_of(title); }
 
-// Nodes 1 and 2 are alike, node 3 has another architecture, and node 4 an earlier release. Each image has 100
+// Nodes 1 and 2 are alike, node 3 has another architecture, and node 4 another pool. Each image has 100
 // bytes.
 struct KeptScene : test::Fed {
   Rng rng{1};
@@ -31,11 +31,14 @@ struct KeptScene : test::Fed {
   int exports = 0;
   std::string failure, forged_digest;
 
-  explicit KeptScene(FeatureLevel level = kLevel6) {
-    write(RecordsChanged{.only_if = {}, .records = {level_record(level)}, .removed = {}});
+  KeptScene() {
+    write(RecordsChanged{.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
     for (std::uint64_t n = 1; n <= 4; ++n)
       write(NodeRegistered{test::NodeBuilder(n)
-                               .attribute(kLevelAttribute, n == 4 ? "5" : "6")
+                               .attribute(kLevelAttribute, "6")
+                               .with([n](Node& made) {
+                                 if (n == 4) made.node_pool = "other";
+                               })
                                .attribute("cpu.arch", n == 3 ? "arm64" : "amd64")
                                .build(),
                            {}});
@@ -231,16 +234,4 @@ TEST_CASE("the copy of a tag follows the task that has started last", "[images]"
   s.view().each<KeptImage>(
       [](const KeptImage& image) { CHECK(image.digest == oci::digest_of("app:latestmoved")); });
   CHECK(s.exports == 2);
-}
-
-TEST_CASE("no image is kept while a server or the task's node has an earlier release", "[images]") {
-  const bool old_server = GENERATE(true, false);
-  KeptScene s(old_server ? kLevel5 : kLevel6);
-  s.start(s.run("shop", pinned_name("one")), old_server ? 1 : 4);
-  s.settle();
-  CHECK(s.states().empty());
-  s.write(RecordsChanged{.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
-  s.write(NodeRegistered{test::NodeBuilder(4).attribute(kLevelAttribute, "6").build(), {}});
-  s.settle();
-  CHECK(s.states() == KeptStates{"one: kept"});
 }

@@ -32,9 +32,9 @@ struct ImageScene : test::Fed {
   Instant now{};
 
   ImageScene() {
-    write(RecordsChanged{.only_if = {}, .records = {level_record(kLevel4)}, .removed = {}});
+    write(RecordsChanged{.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
     for (std::uint64_t n = 1; n <= 3; ++n)
-      write(NodeRegistered{test::NodeBuilder(n).attribute(kLevelAttribute, "4").build(), {}});
+      write(NodeRegistered{test::NodeBuilder(n).attribute(kLevelAttribute, "6").build(), {}});
   }
   void write(const Event& event) {
     done(event);
@@ -130,7 +130,6 @@ TEST_CASE("a job is tied to the pushed content when it is registered", "[images]
     CHECK(s.image(2));
   }
   SECTION("the content of the last stable version stays") {
-    s.write(RecordsChanged{.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
     s.write(JobStabilitySet{.job = key(*first), .version = first->version, .stable = true});
     for (std::size_t i = 0; i <= limits::kJobVersionsKept; ++i) s.run("web", std::to_string(i));
     CHECK(s.image(1));
