@@ -33,7 +33,7 @@ void read_ranges(const Call& call, const char* flag, std::vector<std::string>& o
     for (const auto range : core::ascii::fields(list, ", \n")) out.emplace_back(range);
 }
 
-// `out` is unset if the servers do not know these settings.
+// `out` is unset if the caller may not read the settings.
 core::Status read_proxy_settings(const Call& call, std::optional<core::ingress::ProxySettings>& out) {
   auto proxy = out.value_or(core::ingress::ProxySettings{});
   proxy.memory_mb = call.number("memory", proxy.memory_mb);
@@ -54,8 +54,7 @@ core::Status read_proxy_settings(const Call& call, std::optional<core::ingress::
   if (out)
     out = proxy;
   else if (proxy != core::ingress::ProxySettings{} || call.has("keep-on-drain"))
-    return core::invalid(
-        "The settings of the proxies need a management token, and release 0.5 on all servers");
+    return core::invalid("The settings of the proxies need a management token");
   return core::ok_status();
 }
 
@@ -133,20 +132,18 @@ core::Result<int> follow_proxies(const Call& call) {
 }
 
 core::Result<int> enable_ingress(Call& call) {
-  TRY(const auto reply, ingress_reply(call.api.get(kIngressPath), "Error querying the ingress"));
+  TRY(const auto reply, call.get("Error querying the ingress", kIngressPath));
   core::ingress::Report stored;
   TRY(core::decode(reply.body.root(), stored));
   auto settings = call.has("reset") ? Settings{} : stored.settings.value_or(Settings{});
-  if (call.has("reset") && stored.settings && stored.settings->proxy) settings.proxy.emplace();
+  if (call.has("reset") && stored.settings) settings.proxy.emplace();
   TRY(read_settings(call, settings));
   if (stored.trying && !call.has("reset"))
     call.err("An earlier change is still being tried. The two succeed or fail together.");
   TRY(const auto environment, lego_environment(call));
-  TRY(ingress_reply(
-      call.api.put(kIngressPath,
-                   "{\"Settings\":" + core::to_json(settings) + ",\"LegoEnvironment\":" +
-                       (environment && environment->empty() ? "{}" : core::to_json(environment)) + "}"),
-      "Error enabling the ingress"));
+  TRY(call.put("Error enabling the ingress", kIngressPath,
+               "{\"Settings\":" + core::to_json(settings) + ",\"LegoEnvironment\":" +
+                   (environment && environment->empty() ? "{}" : core::to_json(environment)) + "}"));
   call.say("The ingress is enabled on ports " + std::to_string(settings.http_port) + " and " +
            std::to_string(settings.https_port) + ".");
   if (!settings.email.empty())
@@ -156,7 +153,8 @@ core::Result<int> enable_ingress(Call& call) {
 }
 
 core::Result<int> disable_ingress(Call& call) {
-  TRY(ingress_reply(call.api.remove(kIngressPath), "Error disabling the ingress"));
+  if (auto reply = call.api.remove(kIngressPath); !reply.ok())
+    return core::within("Error disabling the ingress", std::move(reply).error());
   call.say("The ingress is disabled: its proxies stop. Its settings and certificates are kept.");
   return 0;
 }

@@ -65,9 +65,7 @@ void show_ingress_routes(const Call& call, const Report& report) {
 
 void show_ingress_traffic(const Call& call, const Report& report) {
   if (!report.enabled || report.jobs.empty()) return;
-  if (!report.measured)
-    return call.err(
-        "Requests are counted once all servers run release 0.5, and `nomad ingress enable` has run again.");
+  if (!report.measured) return call.err("Requests are counted once `nomad ingress enable` has run again.");
   const auto since = call.has("since") ? call.text("since") : "5m";
   const auto usage =
       call.read<core::usage::Report>("Error reading the requests", "/v1/usage",
@@ -83,9 +81,7 @@ void show_ingress_traffic(const Call& call, const Report& report) {
                                       {one.traffic.broken, "got an answer that broke off"},
                                       {one.traffic.unrouted, "got 404, since the URL had no route"}})
       if (count > 0) call.err(std::format("{}: {} of the requests {}.", one.route.url, count, what));
-  for (const auto& node : usage->silent)
-    call.err("No requests of node " + node.name + ": " +
-             (node.reason.find("only_routes") == std::string::npos ? node.reason : "it needs release 0.5"));
+  for (const auto& node : usage->silent) call.err("No requests of node " + node.name + ": " + node.reason);
 }
 
 void show_ingress_certificates(const Call& call, const Report& report) {
@@ -99,7 +95,7 @@ void show_ingress_certificates(const Call& call, const Report& report) {
 
 core::Result<int> ingress_status(Call& call) {
   if (call.as_data()) {
-    TRY(const auto reply, ingress_reply(call.api.get(kIngressPath), "Error querying the ingress"));
+    TRY(const auto reply, call.get("Error querying the ingress", kIngressPath));
     return call.show_data(reply.body.root());
   }
   TRY(const auto report, read_ingress(call));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The records of the ingress in the state, from kLevel4 on. They are of the kind `cluster`. Private keys are
+// The records of the ingress in the state. They are of the kind `cluster`. Private keys are
 // in variables of the namespace model::kIngressNamespace, so they are encrypted, and part of every backup.
 #pragma once
 
@@ -72,7 +72,7 @@ struct Settings {
   std::string authority = {};
   std::string dns_provider = {};  // empty: HTTP challenges
   std::vector<std::string> lego_arguments = {};
-  // In the state, unset means that the ingress was last enabled below kLevel5. In a request, unset keeps the
+  // In the state, unset means that the ingress was last enabled by release 0.4. In a request, unset keeps the
   // stored value.
   std::optional<ProxySettings> proxy = {};
   template <class Visit>

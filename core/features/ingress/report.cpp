@@ -9,7 +9,6 @@
 #include "core/features/ingress/release/effects.h"
 #include "core/features/ingress/traffic/problems.h"
 #include "core/model/alloc/job_health.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::ingress {
@@ -144,7 +143,7 @@ Report report_of(const model::StateView& view, WallTime now) {
   if (const auto* trial = view.get<SettingsTrial>(""))
     out.trying = trial->failure.empty(), out.reverted = trial->failure;
   out.measured = book.settings.proxy.has_value();
-  if (model::cluster_level(view) >= kLevel5) out.settings->proxy = next_proxy_settings(view);
+  out.settings->proxy = next_proxy_settings(view);
   const auto routing = routing_of(view, book);
   for (const auto& [job, claim] : book.claims)
     out.jobs.push_back(job_report(view, book, &routing, claim, now));

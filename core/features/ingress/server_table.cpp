@@ -12,7 +12,6 @@
 #include "core/features/ingress/server/queries.h"
 #include "core/features/ingress/server/release_duty.h"
 #include "core/features/ingress/traffic/problems.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/commands/revert_notice.h"
 #include "core/server/duties/usual.h"
 #include "core/server/feature_rows.h"
@@ -68,7 +67,7 @@ void find_certificate_problems(State& s, ProblemSource::Findings& out) {
 }
 
 void find_route_problems(State& s, ProblemSource::Findings& out) {
-  if (model::cluster_level(*s.view) < kLevel5 || !ingress::settings_of(*s.view).enabled) return;
+  if (!ingress::settings_of(*s.view).enabled) return;
   auto routes = s.duties->features.get<ingress::RouteWatch>().look(*s.view, s.now, s.wall);
   s.duties->features.get<IngressDuty>().save_routes(std::move(routes.memories), s.now);
   for (auto& one : routes.problems) out.found.push_back(std::move(one));

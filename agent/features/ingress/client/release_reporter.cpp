@@ -18,7 +18,6 @@ constexpr core::Duration kReleaseOrdersAwaited = std::chrono::minutes(5);
 // A download counts as answered once so much of it has arrived.
 constexpr std::size_t kProbedBodyRead = 4 * core::limits::kMiB;
 
-// Servers of an earlier release answer with no text.
 core::Result<ReleaseWatcher::Orders> release_orders(const core::Result<core::server::QueryAnswer>& answer) {
   if (!answer.ok()) return answer.error();
   ReleaseWatcher::Orders out{{}, answer->index};

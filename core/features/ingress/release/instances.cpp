@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/features/ingress/records.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/sched/reconcile/changes.h"
 
 namespace core::ingress {
@@ -129,11 +128,11 @@ model::DeploymentPtr current_deployment(const model::StateView& view, const mode
 }
 
 std::vector<NodeId> watching_nodes(const model::StateView& view) {
-  if (model::cluster_level(view) < kLevel6 || !settings_of(view).enabled) return {};
+  if (!settings_of(view).enabled) return {};
   auto out = proxies_of(view).ready;
   std::erase_if(out, [&](const NodeId& id) {
     const auto node = view.node(id);
-    return !node || node->away() || model::node_level(*node) < kLevel6;
+    return !node || node->away();
   });
   std::ranges::sort(out);
   return out;

@@ -51,7 +51,7 @@ struct ReleaseGroup {
 
 // Null unless the job's current version has a deployment; the latest if it has several.
 model::DeploymentPtr current_deployment(const model::StateView& view, const model::Job& job);
-// The nodes whose proxies are ready, and whose agents can check a release.
+// The nodes that are up, and whose proxies are ready.
 std::vector<NodeId> watching_nodes(const model::StateView& view);
 
 }  // namespace core::ingress

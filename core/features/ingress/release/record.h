@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The stored state of the check of a group's latest update, from kLevel6 on.
+// The stored state of the check of a group's latest update.
 #pragma once
 
 #include <optional>

@@ -11,7 +11,6 @@
 #include "core/features/ingress/orders.h"
 #include "core/features/ingress/server/ingress_commands.h"
 #include "core/features/ingress/server/settings_trial.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/trial.h"
@@ -174,10 +173,7 @@ Result<Prepared> prepare(ConfigureIngress&& command, Setting& s) {
     event.records.records.push_back(ingress::record_of(settings));
     return Prepared(Write{std::move(event), Answer{}});
   }
-  if (model::cluster_level(s.view) < kLevel5 && settings.proxy)
-    return invalid("the settings of the proxies need release " + release_of(kLevel5) + " on all servers");
-  if (model::cluster_level(s.view) >= kLevel5 && !settings.proxy)
-    settings.proxy = ingress::next_proxy_settings(s.view);
+  if (!settings.proxy) settings.proxy = ingress::next_proxy_settings(s.view);
   TRY(ingress::check_settings(settings));
   TRY(check_ingress_ports(book, settings));
   if (!model::is_built_in_pool(settings.node_pool) &&

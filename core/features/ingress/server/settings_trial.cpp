@@ -62,7 +62,7 @@ void begin_settings_trial(const ingress::Settings& next, const Setting& s, model
   const auto before = ingress::settings_of(s.view);
   const bool changes_proxies = before.enabled && job && !job->stop && !is_made_from(*job, next) &&
                                !ingress::proxies_of(s.view).ready.empty();
-  if (next.enabled && next.proxy && (running != nullptr || changes_proxies)) {
+  if (next.enabled && (running != nullptr || changes_proxies)) {
     auto trial = running != nullptr ? *running : ingress::SettingsTrial{before, *job};
     trial.began = {s.now};
     event.records.push_back(ingress::record_of(trial));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// What the next leader must know of a route, from kLevel6 on. It has no address of a visitor, and no path but
+// What the next leader must know of a route. It has no address of a visitor, and no path but
 // those that a problem names.
 #pragma once
 

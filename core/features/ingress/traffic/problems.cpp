@@ -6,7 +6,6 @@
 #include "core/base/limits/ingress.h"
 #include "core/features/ingress/traffic/wording.h"
 #include "core/health/problems.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::ingress {
@@ -101,15 +100,6 @@ std::set<WallTime> losses_of(const model::StateView& view, const model::JobKey& 
   return out;
 }
 
-// Servers of release 0.5 cannot read a problem with a later cause.
-health::CauseKind cause_at_level5(health::CauseKind cause) {
-  using enum health::CauseKind;
-  if (cause == route_stopped || cause == route_missing) return route_unserved;
-  if (cause == requests_slow) return requests_hanging;
-  return cause == answers_broken || cause == requests_not_found || cause == redirect_loop ? requests_failing
-                                                                                          : cause;
-}
-
 // The past changes with each request. It is stored when it has grown fourfold, and else a few times a day.
 bool is_worth_saving(const RouteMemory& memory, const RouteMemory* stored) {
   const auto& [good, past] = memory.usual;
@@ -132,7 +122,6 @@ struct RouteWatch::Look {
   WallTime wall;
   Book book;
   Routing routing;
-  bool at_level6;
   std::map<usage::RouteKey, Known> routes = {};
   Findings out = {};
 };
@@ -194,15 +183,14 @@ void RouteWatch::judge_route(const usage::RouteKey& key, const Known& known, Loo
   }
 
   auto& records = look.out.memories.records;
-  if (!look.at_level6 || records.size() >= kMemoriesPerEvent || !is_worth_saving(memory, facts.stored))
-    return;
+  if (records.size() >= kMemoriesPerEvent || !is_worth_saving(memory, facts.stored)) return;
   judge_.history(key).save_paths(memory);
   const auto place = RouteMemory::kPlace.key(memory_name(key));
   records.push_back({place.kind, place.name, {to_compact_json(memory)}, {}, {}});
 }
 
 RouteWatch::Findings RouteWatch::look(const model::StateView& view, Instant now, WallTime wall) {
-  Look look{view, now, wall, Book::of(view), {}, model::cluster_level(view) >= kLevel6};
+  Look look{view, now, wall, Book::of(view), {}};
   look.routing = routing_of(view, look.book);
   for (const auto& [key, route] : look.routing.routes) look.routes[key];
   for (const auto& [job, claim] : look.book.claims)
@@ -215,8 +203,6 @@ RouteWatch::Findings RouteWatch::look(const model::StateView& view, Instant now,
     if (!look.routes.contains(memory.route))
       look.out.memories.removed.push_back(RouteMemory::kPlace.key(memory_name(memory.route)));
   });
-  if (!look.at_level6)
-    for (auto& one : look.out.problems) one.problem.cause = cause_at_level5(one.problem.cause);
   judge_.prune(now);
   known_ = std::move(look.routes);
   return std::move(look.out);

@@ -15,7 +15,7 @@ namespace {
 struct WithIngress : test::SmallCluster {
   WithIngress() {
     options.preemption.service = options.preemption.batch = true;
-    add(test::NodeBuilder().attribute(kLevelAttribute, "5"));
+    add(test::NodeBuilder().attribute(kLevelAttribute, "6"));
   }
   JobPtr submit(const JobBuilder& builder) {
     const auto job = add(builder);

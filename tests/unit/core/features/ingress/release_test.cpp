@@ -17,9 +17,9 @@ struct UpdateScene : IngressScene {
   std::vector<DeploymentStatusSet> failures;
   int evaluations = 0;
 
-  explicit UpdateScene(int replicas, const Tags& tags = {}, const char* node_level = "6") {
+  explicit UpdateScene(int replicas, const Tags& tags = {}) {
     store(level_record(kLevel6));
-    state.put(node = test::NodeBuilder(1).attribute(kLevelAttribute, node_level).share());
+    state.put(node = test::NodeBuilder(1).attribute(kLevelAttribute, "6").share());
     settle();
     run(state.job(ingress::job_key(ingress::kProxyJob)), 80);
     add_version({});
@@ -192,10 +192,10 @@ TEST_CASE("the successor of a failed single instance is compared with the last g
   }
 }
 
-TEST_CASE("a release is not checked if that is off, has no old instance, or no node can") {
-  const auto [replicas, tag, level] = GENERATE(table<int, std::string, const char*>(
-      {{1, "nomad.release.check=off", "6"}, {0, "other", "6"}, {1, "other", "5"}}));
-  UpdateScene scene(replicas, {tag}, level);
+TEST_CASE("a release is not checked if that is off, or it has no old instance") {
+  const auto [replicas, tag] =
+      GENERATE(table<int, std::string>({{1, "nomad.release.check=off"}, {0, "other"}}));
+  UpdateScene scene(replicas, {tag});
   scene.start(22000);
   scene.look();
   CHECK(scene.serves(22000));

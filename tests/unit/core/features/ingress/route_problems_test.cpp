@@ -324,12 +324,3 @@ TEST_CASE("a stopped service is a problem while it has visitors", "[ingress]") {
   site.pass(6s);
   CHECK(site.pass(1min, browsing(site)) == kNoProblem);
 }
-
-TEST_CASE("beside servers of release 0.5 a route gets only their causes, and no record", "[ingress]") {
-  VisitedSite site(site_job("default", {{.host = "shop.example.com", .https = false}}), kLevel5);
-  site.pass(30s, browsing(site));
-  site.pass(1min, browsing(site, {.status = 404}));
-  CHECK(site.problem().cause == CauseKind::requests_failing);
-  CHECK_THAT(site.problem().detail, Contains("404"));
-  CHECK(site.memories_written == 0);
-}

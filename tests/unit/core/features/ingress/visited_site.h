@@ -27,10 +27,9 @@ class VisitedSite : public IngressScene {
  public:
   using EachSecond = std::function<void(int second)>;
 
-  explicit VisitedSite(Job first = site_job("default", {{.host = "shop.example.com", .https = false}}),
-                       FeatureLevel level = kLevel6)
+  explicit VisitedSite(Job first = site_job("default", {{.host = "shop.example.com", .https = false}}))
       : job(std::move(first)) {
-    store(level_record(level));
+    store(level_record(kLevel6));
     deploy();
     look();
   }
