@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The request that carries each kind of report. Those of release 0.4 keep their methods, so that its servers
-// understand them. The sender fills in the node and its secret.
+// The request that carries each kind of report. The sender fills in the node and its secret.
 #pragma once
 
 #include "core/features/volumes/backups/volume_backup_api.h"

@@ -26,7 +26,6 @@
 #include "core/features/volumes/standby/leases.h"
 #include "core/features/volumes/standby/planner.h"
 #include "core/features/volumes/standby/problems.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/duties/usual.h"
 #include "core/server/feature_rows.h"
 
@@ -51,7 +50,6 @@ void find_volume_problems(State& s, ProblemSource::Findings& out) {
   auto [found, next] = volume_backup_problems(*s.view, s.wall);
   add(std::move(found));
   out.next = std::min(out.next, next);
-  if (model::cluster_level(*s.view) < kLevel5) return;
   add(copy_problems(*s.view));
   auto of_standbys = standby_problems(*s.view, s.wall);
   // A copy passes its max_age without a change of the state.

@@ -110,7 +110,7 @@ struct DynamicHostVolume {
   bool is_held() const { return hold != VolumeHold::none; }
   bool is_mkdir() const { return plugin_id == kMkdirPlugin; }
 };
-// Leaves out the members that have a feature level, unless they are set: release 0.3 stores the same text.
+// Leaves out the members that have a feature level, unless they are set: release 0.3 stored the same text.
 void encode(json::Writer& w, const DynamicHostVolume& volume);
 
 // The volume that an instance of a group got with a sticky request. Replacements of the allocation go to the

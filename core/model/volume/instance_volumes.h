@@ -22,14 +22,14 @@ void resolve_plain_volume_names(Job& job, const StateView& view);
 bool may_be_unwritten(const DynamicHostVolume& volume);
 
 // The report is an attribute of the node: the epoch, and the ids of the volumes. So it ends with the agent's
-// next registration, also one of release 0.4, and restored servers know that theirs is outdated.
+// next registration, and restored servers know that theirs is outdated.
 inline constexpr const char* kUnwrittenAttribute = "unique.storage.unwritten";
 // Returns whether the node has changed.
 bool put_unwritten(Index epoch, const std::set<std::string>& ids, Node& node);
 bool is_reported_unwritten(const Node& node, Index epoch, const std::string& id);
 
 // A volume that the leader has given up, named by its id. A write may have followed the last report, so the
-// record stays until the node's copy is dealt with. From kLevel5 on.
+// record stays until the node's copy is dealt with.
 struct GivenUpVolume {
   static constexpr RecordPlace kPlace{.prefix = "given-up-volumes/"};
   std::string id = {}, ns = {}, name = {};

@@ -28,7 +28,7 @@ std::string unfit_for_standby(const DynamicHostVolume& volume) {
 }
 
 std::string unfit_for_standby(const Node& node) {
-  const auto said = node.attributes.find(kStandbyAttribute).value_or("its agent is older than release 0.5");
+  const auto said = node.attributes.find(kStandbyAttribute).value_or("its agent announces none");
   return said == "true" ? "" : "no storage for a standby: " + std::string(said);
 }
 
@@ -43,7 +43,7 @@ Status validate_snapshots(const DynamicHostVolume& volume) {
 }
 
 std::string unfit_for_snapshots(const Node& node) {
-  const auto said = node.attributes.find(kSnapshotsAttribute).value_or("its agent is older than release 0.6");
+  const auto said = node.attributes.find(kSnapshotsAttribute).value_or("its agent announces none");
   return said == "true" ? "" : "no storage for snapshots: " + std::string(said);
 }
 

@@ -5,7 +5,6 @@
 #include "core/base/text/utf8.h"
 #include "core/features/volumes/backups/restoring.h"
 #include "core/features/volumes/model/covered_mounts.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/procedures/locks.h"
 
@@ -31,7 +30,7 @@ Result<NodeId> listing_node(const std::string& typed, const model::DynamicHostVo
       return backup_refused("node " + named->name + " is not eligible, or not in the volume's node pool");
     return named->id;
   }
-  if (model::cluster_level(view) >= kLevel5 && !unfit_for_backups(view, out).empty())
+  if (!unfit_for_backups(view, out).empty())
     view.each_node([&](const model::NodePtr& node) {
       if (out == volume.node && may_read(*node) && unfit_for_backups(view, node->id).empty()) out = node->id;
     });
@@ -158,8 +157,6 @@ Result<Prepared> prepare(const RunVolumeBackup& command, Setting& s) {
   if (!is_uuid(command.run)) return invalid("the id of a run must be a UUID");
   TRY(auto step, BackupStep::of(s, command.ns, command.volume));
   const auto& volume = step.volume();
-  if (command.operation >= BackupOperation::take_over && model::cluster_level(s.view) < kLevel5)
-    return backup_refused("all servers must have release " + release_of(kLevel5) + " first");
   if (command.operation == BackupOperation::forget) {
     if (!std::exchange(step.backups().ended, false))
       return backup_refused("volume " + quoted(volume.name) + " still has a `backup` block");
@@ -204,8 +201,6 @@ Result<Prepared> prepare(ReportVolumeBackup&& command, Setting& s) {
   if (run.id != report.run || run.stage != report.stage || !run.is_nodes_turn()) return Prepared(Answer{});
   if (run.node != node->id) return Error{Errc::denied, "this node has no work in the run"};
   sanitize_report(report);
-  if (model::cluster_level(s.view) < kLevel6)
-    for (auto& one : report.snapshots) one.last_pass = {};
   if (!report.error.empty() && report.error == run.trouble) return Prepared(Answer{});
   if (auto why = why_run_is_over(*step, s.view); !why.empty())
     step->drop(why);

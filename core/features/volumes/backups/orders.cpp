@@ -2,7 +2,6 @@
 #include "core/features/volumes/backups/orders.h"
 
 #include "core/base/digests/hmac.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 
 namespace core::server {
@@ -13,7 +12,7 @@ Status add_backup_secrets(model::BackupOrder& order, const model::Variable& seed
   const auto& volume = order.volume;
   TRY(const auto secret, open(seed));
   order.passwords = {to_base64(hmac_sha256(secret, volume.ns + "\n" + volume.name))};
-  if (model::cluster_level(view) >= kLevel5) order.owner.cluster = to_base64(hmac_sha256(secret, "owner"));
+  order.owner.cluster = to_base64(hmac_sha256(secret, "owner"));
   if (const auto offered = view.variable(offered_password_key(volume.ns, volume.name))) {
     TRY(order.passwords.emplace_back(), open(*offered));
   }

@@ -5,7 +5,6 @@
 
 #include "core/features/volumes/model/backups.h"
 #include "core/features/volumes/model/shrunken_backups.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 
@@ -89,7 +88,7 @@ std::optional<health::Problem> volume_backup_problem(const model::VolumeBackups&
                  backups.saved.at.set() ? "the newest backup is from " + format_rfc3339(backups.saved.at)
                                         : std::string("there is no backup yet"),
                  "See what holds them up: nomad volume backups");
-  if (auto why = why_data_may_lack(backups, view); !why.empty() && model::cluster_level(view) >= kLevel6)
+  if (auto why = why_data_may_lack(backups, view); !why.empty())
     return found(backup_shrunken, "its backups may lack its data", std::move(why),
                  "Check the path that its service writes to, and `command`. If the data is right, the next "
                  "backups end this: nomad volume backup",

@@ -203,8 +203,7 @@ Result<NodeId> restore_target(const std::string& typed, const model::DynamicHost
 
 bool has_lost_copy(const model::DynamicHostVolume& volume, const model::StateView& view) {
   const auto node = view.node(volume.node);
-  return node && !node->host_volumes.contains(volume.name) && volume.is_mkdir() &&
-         std::min(model::cluster_level(view), model::node_level(*node)) >= kLevel5;
+  return node && !node->host_volumes.contains(volume.name) && volume.is_mkdir();
 }
 
 // After the loss of a node or its disk, the newest backup need not be the newest data. A copy on a node that
@@ -289,7 +288,7 @@ Result<std::vector<std::string>> begin_restore(const RunVolumeBackup& command, B
   step.begin(command.run, BackupStage::listing, node, false);
   step.run().chooses = true;
   const bool has_none = all.backups.empty() && all.listed && all.error.empty() && all.seen_on == node;
-  if (has_none || !command.backup.empty() || model::cluster_level(s.view) < kLevel5)
+  if (has_none || !command.backup.empty())
     TRY(begin_fetching(backup_named(step, command.backup, s.now), step, s));
   for (auto& split : homes.splits(*s.view.node(node))) warnings.push_back(std::move(split));
   if (const auto old = s.view.node(volume.node); old && old->away() && !model::is_trial(s.view))
@@ -312,9 +311,6 @@ Status begin_extraction(const RunVolumeBackup& command, BackupStep& step, const 
   TRY(auto backup, backup_named(step, command.backup, s.now));
   VolumeHomes homes(s.view, volume);
   TRY(const auto node, unfit_for_backups(s.view, volume.node).empty() ? volume.node : homes.choose());
-  if (std::min(model::cluster_level(s.view), model::node_level(*s.view.node(node))) < kLevel6)
-    return restore_refused("all servers and the volume's node must have release " + release_of(kLevel6) +
-                           " first");
   step.begin(command.run, BackupStage::fetching, node, false);
   step.run().backup = std::move(backup);
   step.run().extracts = command.extracts;

@@ -6,7 +6,6 @@
 #include "core/base/limits/volume_backups.h"
 #include "core/features/volumes/backups/step.h"
 #include "core/model/log/event_backups.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/model/volume/volume_history.h"
@@ -117,8 +116,7 @@ BackupSchedule::Next BackupSchedule::look_at(const std::string& name, Setting& s
         wanted.backup != volume->backup || wanted.standby != volume->standby ||
         wanted.snapshots != volume->snapshots || wanted.created_by != volume->created_by) {
       if (backups != nullptr) plain.backups = *backups;
-      if (backups != nullptr && !wanted.backup && model::cluster_level(s.view) >= kLevel5)
-        plain.backups->ended = true;
+      if (backups != nullptr && !wanted.backup) plain.backups->ended = true;
       plain.volume = std::move(wanted);
       return {std::move(plain)};
     }

@@ -30,16 +30,6 @@ bool job_asks_for(const model::Job& job, const std::string& name) {
       job.groups, [&](const model::TaskGroup& group) { return model::asks_for_volume(group, name); });
 }
 
-// Resets the members that have a feature level. In the types that this is used for, that level is always
-// kLevel5.
-template <class T>
-void clear_new_members(T& object) {
-  static const T kUsual;
-  T::fields([&](json::Name, auto member, auto... level) {
-    if (sizeof...(level) > 0) object.*member = kUsual.*member;
-  });
-}
-
 }  // namespace
 
 std::string recovery_key_of(const model::StateView& view) {
@@ -93,8 +83,6 @@ std::string unfit_for_backups(const model::StateView& view, const NodeId& id) {
   const auto node = view.node(id);
   if (!node) return "node " + id.text + " is no longer in the cluster";
   if (node->away()) return "node " + node->name + " is down";
-  if (model::node_level(*node) < kLevel4)
-    return "node " + node->name + " needs release " + release_of(kLevel4) + " for backups";
   return {};
 }
 
@@ -151,15 +139,6 @@ Result<BackupStep> BackupStep::of(Setting& s, const std::string& ns, const std::
   auto& all = step.backups();
   all.nodes = all.run ? std::vector{all.run->node, all.run->from} : std::vector<NodeId>();
   return step;
-}
-
-model::VolumeBackupsChanged BackupStep::take() && {
-  if (model::cluster_level(s_->view) < kLevel5) {
-    clear_new_members(backups());
-    if (backups().run) clear_new_members(run());
-    for (auto& outcome : backups().outcomes) clear_new_members(outcome);
-  }
-  return std::move(event_);
 }
 
 model::DynamicHostVolume& BackupStep::change_volume() {

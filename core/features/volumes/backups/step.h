@@ -49,8 +49,7 @@ class BackupStep {
   // Ends the run, and does not count it as a failed attempt.
   void drop(const std::string& why);
 
-  // Returns the event, with the members cleared that the cluster's feature level does not support.
-  model::VolumeBackupsChanged take() &&;
+  model::VolumeBackupsChanged take() && { return std::move(event_); }
 
  private:
   BackupStep(Setting& s, model::DynamicHostVolume volume) : s_(&s), volume_(std::move(volume)) {}

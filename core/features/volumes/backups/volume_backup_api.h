@@ -53,7 +53,7 @@ struct RunVolumeBackup {
   }
 };
 
-// The method of release 0.4 for NodeOrders::backups. The answer is the JSON of that list.
+// Asks for NodeOrders::backups alone, and waits for the secrets. The answer is the JSON of that list.
 struct FetchBackupOrders {
   static constexpr const char* kName = "HostVolume.FetchBackups";
   static constexpr std::uint16_t kMethod = 191;

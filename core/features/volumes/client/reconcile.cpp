@@ -128,7 +128,7 @@ class Reconciler {
                                marked_.contains(volume.id), is_in_use(volume)});
     if (made.ok()) {
       (out_.offers[volume.id] = volume).host_path = made->path;
-      if (pending || (made->path != volume.host_path && orders_.has_generations && volume.move.empty()))
+      if (pending || (made->path != volume.host_path && volume.move.empty()))
         out_.results.push_back({volume.ns, volume.id, listed.change, "", made->path, made->capacity});
       return ok_status();
     }
@@ -189,8 +189,8 @@ class Reconciler {
       if (mark.epoch != orders_.epoch) out_.copies.copies.push_back(mark);
       return may_touch ? copies_.abandon(mark) : ok_status();
     }
-    if (may_touch && orders_.has_generations && mark.state == model::MarkState::live &&
-        mark.epoch == orders_.epoch && mark.cluster == orders_.cluster && !mark.dropped) {
+    if (may_touch && mark.state == model::MarkState::live && mark.epoch == orders_.epoch &&
+        mark.cluster == orders_.cluster && !mark.dropped) {
       auto dropped = mark;
       dropped.dropped = true;
       note(volume, disk_.put_mark(dropped));

@@ -79,7 +79,6 @@ void Syncer::on_fetched(const Replied& in) {
       orders->backups = orders_->backups;
     follow(std::move(*orders));
   } else if (auto fetched = in.as<model::NodeOrders>(); fetched.ok()) {
-    fetched->has_all_backups |= fetched->stamp.find(model::kBackupStamp) == std::string::npos;
     if (!fetched->has_all_backups) {
       without_backups_ = std::move(*fetched);
       return channel_.fetch_rest(FetchBackups{});
@@ -137,13 +136,9 @@ void Syncer::on_passed(Result<Passed> passed) {
   // The copies come first, so that a volume is in the trash when its deletion has ended.
   const bool matters = !orders_->reported.empty() || !copies.copies.empty() || !copies.trash.empty() ||
                        (passed->has_marks && orders_->epoch != Index{});
-  if (!orders_->has_generations)
-    out_.reported = CopiesReported{};
-  else if (!matters || copies.digest == orders_->reported)
-    out_.reported = {orders_->epoch};
+  if (!matters || copies.digest == orders_->reported) out_.reported = {orders_->epoch};
   const auto& queued = channel_.reports();
-  if (orders_->has_generations && matters &&
-      copies.digest != (queued.empty() ? orders_->reported : queued.back().order))
+  if (matters && copies.digest != (queued.empty() ? orders_->reported : queued.back().order))
     channel_.report(copies.digest, model::OrderReport(copies));
   for (const auto& result : passed->results) {
     answered_[result.id] = result.change;

@@ -11,8 +11,8 @@ namespace {
 // The agenda key for a check of all reports.
 const model::RecordKey kAllReports = model::NodeCopies::kPlace.key("");
 constexpr Duration kReportBatchDelay = 100ms, kLockRetryDelay = 1s;
-// Volumes with rival copies are checked periodically, since a node of release 0.4 sends no reports, and only
-// stops offering the volume.
+// Volumes with rival copies are checked periodically, since a survey also depends on nodes, jobs and
+// namespaces.
 constexpr Duration kForkCheckInterval = 5s;
 
 bool needs_decision(const Survey& survey) {

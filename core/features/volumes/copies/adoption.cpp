@@ -2,7 +2,6 @@
 #include "core/features/volumes/copies/adoption.h"
 
 #include "core/features/volumes/backups/step.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/procedures/locks.h"
 
@@ -38,7 +37,6 @@ model::VolumeBackupsChanged changing_volume(model::DynamicHostVolume volume, con
 Result<model::VolumeBackupsChanged> adoption(const Survey& survey, const NodeId& node_id,
                                              const model::DynamicHostVolume& data, model::VolumeOrigin origin,
                                              Setting& s, const std::string& procedure) {
-  ASSERT(model::cluster_level(s.view) >= kLevel5);
   const auto* before = survey.volume;
   const auto node = s.view.node(node_id);
   if (!node) return Error{Errc::rejected, "node " + node_id.text + " is no longer in the cluster"};

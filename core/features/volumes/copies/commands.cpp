@@ -6,7 +6,6 @@
 #include "core/features/volumes/copies/trash.h"
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/volume/instance_volumes.h"
 #include "core/model/volume/own_volumes.h"
@@ -15,11 +14,6 @@
 namespace core::server {
 
 namespace {
-
-Status check_has_generations(const model::StateView& view) {
-  if (model::cluster_level(view) >= kLevel5) return ok_status();
-  return Error{Errc::rejected, "all servers must have release " + release_of(kLevel5) + " first"};
-}
 
 Prepared store_copies(const model::NodeCopies& copies, const model::StateView& view) {
   auto record = model::to_record(copies);
@@ -31,7 +25,6 @@ Prepared store_copies(const model::NodeCopies& copies, const model::StateView& v
 }
 
 Result<ListedTrash> trash_entry(const std::string& ns, const std::string& id, const model::StateView& view) {
-  TRY(check_has_generations(view));
   for (auto& entry : listed_trash(view))
     if (entry.id == id && entry.volume.ns == ns) return std::move(entry);
   return Error{Errc::not_found, "the trash has no entry " + quoted(id)};
@@ -84,7 +77,6 @@ bool is_redundant(const model::TrashEntry& entry, const NodeId& holder, const mo
 }  // namespace
 
 void add_copy_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out) {
-  if (model::cluster_level(view) < kLevel5) return;
   out.has_generations = true;
   out.epoch = model::Epochs::of(view).current();
   for (const auto& one : out.volumes)
@@ -114,7 +106,6 @@ void add_copy_orders(const model::StateView& view, const NodeId& node, model::No
 
 Result<Prepared> prepare(ReportCopies&& command, Setting& s) {
   TRY(const auto node, authenticated(command.node, command.secret_id, s));
-  TRY(check_has_generations(s.view));
   auto& report = command.copies;
   if (std::max(report.copies.size(), report.trash.size()) > limits::kCopiesListedMax)
     return Error{Errc::too_large, "the node reports too many copies of volumes"};
@@ -132,7 +123,6 @@ Result<Prepared> prepare(ReportCopies&& command, Setting& s) {
 }
 
 Result<Prepared> prepare(const AdoptCopy& command, Setting& s) {
-  TRY(check_has_generations(s.view));
   const auto survey = survey_of(command.ns, command.volume, s.view);
   if (survey.volume == nullptr) return Error{Errc::not_found, "no such volume: " + command.volume};
   const auto* data = survey.volume->node == command.node ? survey.volume : nullptr;

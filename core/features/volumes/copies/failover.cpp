@@ -6,7 +6,6 @@
 #include "core/base/limits/instance_volumes.h"
 #include "core/features/volumes/copies/survey.h"
 #include "core/features/volumes/moves/planning.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/procedures/locks.h"
@@ -28,7 +27,6 @@ bool is_down_with_unwritten(const model::Node& node) {
 // The node goes on listing the volumes until it has its orders. No placement takes a volume without a record.
 std::vector<model::Event> giving_up_unwritten(const model::Node& node, Setting& s) {
   std::vector<model::Event> out;
-  if (model::cluster_level(s.view) < kLevel5) return out;
   const auto epoch = model::Epochs::of(s.view).current();
   const auto is_unwritten = [&](const model::DynamicHostVolume& volume) {
     return model::may_be_unwritten(volume) && model::is_reported_unwritten(node, epoch, volume.id) &&

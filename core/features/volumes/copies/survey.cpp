@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/features/volumes/model/forgotten_switch.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 
@@ -94,10 +93,7 @@ class Surveyor {
   // volume since the servers were restored, as it may then have new writes.
   bool descends(const FoundCopy& copy, const Survey& survey) const {
     const auto& current = survey.volume->generation.id;
-    const auto node = view_.node(survey.volume->node);
-    const bool offers_unguarded =
-        node && model::node_level(*node) < kLevel5 && node->host_volumes.contains(survey.volume->name);
-    if (survey.own == nullptr && (offers_unguarded || has_reported(survey.volume->node))) return false;
+    if (survey.own == nullptr && has_reported(survey.volume->node)) return false;
     const bool has_current = survey.own != nullptr && survey.own->generation().id == current;
     return copy.mark->generation().supersedes(current, has_current ? survey.own->epoch : Index{});
   }

@@ -72,8 +72,7 @@ void each_backup_run(const StateView& view, const NodeId& node,
 std::string backup_stamp(const StateView& view, const NodeId& node) {
   std::string stamp;
   each_backup_run(view, node, [&](const VolumeBackups& backups) {
-    stamp +=
-        std::string(kBackupStamp) + backups.run->id + "@" + std::string(to_word(backups.run->stage)) + " ";
+    stamp += "backup:" + backups.run->id + "@" + std::string(to_word(backups.run->stage)) + " ";
   });
   return stamp;
 }

@@ -237,7 +237,7 @@ struct BackupOrder {
   std::vector<std::string> passwords = {};
   Items credentials = {};
   std::string refusal = {};    // why the secrets are missing
-  RepositoryOwner owner = {};  // as the servers expect it; `cluster` is empty before kLevel5
+  RepositoryOwner owner = {};  // as the servers expect it
   bool has_backups = false;    // the servers know of backups in the repository that this node reaches
   bool interrupted = false;    // these two: see VolumeBackups
   std::uint32_t parts_read = 0;
@@ -291,8 +291,6 @@ struct BackupReport {
 // The file in a repository that has its password, sealed for the recovery key, in base64.
 inline constexpr const char* kRecoveryKeyFile = "nomad-recovery";
 inline constexpr const char* kOwnerFile = "nomad-owner";
-// The prefix of those parts of NodeOrders::stamp that describe backup runs.
-inline constexpr std::string_view kBackupStamp = "backup:";
 
 // "NAMESPACE/NAME" below the policy's place. Characters that a path or a URL would misread are "~XX".
 std::string repository_name(std::string_view ns, std::string_view volume_name);

@@ -107,7 +107,7 @@ struct TrashEntry {
   }
 };
 
-// The last report of a node, named by the node's id. From kLevel5 on.
+// The last report of a node, named by the node's id.
 struct NodeCopies {
   static constexpr RecordPlace kPlace{.prefix = "volume-copies/"};
   NodeId node = {};

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The sizes and the snapshots of the volumes on a node, and the snapshots that precede deployments. From
-// kLevel6 on.
+// The sizes and the snapshots of the volumes on a node, and the snapshots that precede deployments.
 #pragma once
 
 #include <optional>

@@ -33,12 +33,9 @@ struct NodeOrders {
   std::vector<NodeVolume> volumes = {};  // all volumes of the node
   std::vector<MoveOrder> moves = {};     // active moves from or to the node
   std::vector<BackupOrder> backups = {};
-  // If false, `backups` may be incomplete, and the node sends FetchBackupOrders, as it must to servers of
-  // release 0.4.
+  // If false, `backups` may be incomplete, and the node sends FetchBackupOrders.
   bool has_all_backups = false;
-
-  // The rest is from kLevel5 on.
-  bool has_generations = false;
+  bool has_generations = false;  // always set by the servers; only clients of 0.6 read it
   std::string cluster = {};
   Index epoch = {};
   Timestamp time = {};
@@ -48,8 +45,7 @@ struct NodeOrders {
   std::vector<std::string> erasing = {};   // NodeCopies::erasing
   std::vector<std::string> unfilled = {};  // ids; see VolumeBackups::unfilled
   std::vector<StandbyOrder> standbys = {};
-  // The rest is from kLevel6 on.
-  bool has_inventory = false;                      // the servers take a NodeInventory
+  bool has_inventory = false;                      // as `has_generations`
   std::vector<VolumeDeployment> deployments = {};  // of its volumes
   std::vector<JobKey> awaiting = {};      // the jobs whose new tasks wait for such a snapshot, on any node
   std::vector<std::string> deleted = {};  // the volumes of its inventory that are gone, also from the trash

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The standby of host volumes that are used together: a copy of one moment on another node, which a failover
-// makes their next generation (docs/internals/protocols/standby.md). From kLevel5 on.
+// makes their next generation (docs/internals/protocols/standby.md).
 //
 //   fencing ──> promoting ──> switching ──> done
 //      └────────────┴─────────────┴───────> failed

@@ -8,7 +8,6 @@
 #include "core/base/text/integer.h"
 #include "core/features/volumes/model/backups.h"
 #include "core/features/volumes/model/standby.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/volume/instance_volumes.h"
 #include "core/model/volume/volume_history.h"
@@ -105,9 +104,6 @@ class MovePlanner {
   Status check_source(const MoveLoad& load) const {
     if (!load.refusal.empty()) return unmovable(load.refusal);
     if (source_->away()) return unmovable("its node " + source_->name + " is down");
-    if (model::cluster_level(view_) < kLevel4) return unmovable("all servers must have release 0.4 first");
-    if (model::node_level(*source_) < kLevel4)
-      return unmovable("its node " + source_->name + " is older than release 0.4");
     for (const auto& volume : load.move.volumes) {
       const auto which = "volume " + quoted(volume.name);
       if (volume.pinned)
@@ -130,7 +126,7 @@ class MovePlanner {
     TRY(check_source(load));
     TRY(const auto target, choose(load, wanted));
     load.move.id = make_uuid(rng_);
-    if (model::cluster_level(view_) >= kLevel5) load.move.epoch = model::Epochs::of(view_).current();
+    load.move.epoch = model::Epochs::of(view_).current();
     load.move.target = target->id;
     load.move.target_name = target->name;
     promise(load.move);
@@ -240,7 +236,6 @@ class MovePlanner {
 
   std::string misfit_of_volumes(const VolumeMove& move, const model::Node& node, bool same_pool) {
     if (!node.takes_work()) return "it is not ready or not eligible";
-    if (model::node_level(node) < kLevel4) return "it is older than release 0.4";
     if (same_pool && node.node_pool != source_->node_pool) return "it is in another node pool";
     for (const auto& volume : move.volumes) {
       const auto plugin = model::volume_on_target(move, volume).plugin_id;

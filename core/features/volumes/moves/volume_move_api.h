@@ -42,8 +42,7 @@ struct CancelVolumeMove {
   }
 };
 
-// Starts a drain and the moves of the node's volumes, or neither. It is not a member of DrainNode, which a
-// leader of release 0.3 would ignore.
+// Starts a drain and the moves of the node's volumes, or neither.
 struct DrainWithVolumes {
   static constexpr const char* kName = "Node.DrainWithVolumes";
   static constexpr std::uint16_t kMethod = 182;

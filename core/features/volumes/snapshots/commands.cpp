@@ -6,7 +6,6 @@
 #include "core/base/limits/snapshots.h"
 #include "core/features/volumes/model/copies.h"
 #include "core/features/volumes/standby/failover.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::server {
 namespace {
@@ -53,7 +52,6 @@ Result<Prepared> prepare(ReportInventory&& command, Setting& s) {
 }
 
 void add_snapshot_orders(const model::StateView& view, const NodeId& node, model::NodeOrders& out) {
-  if (model::cluster_level(view) < kLevel6) return;
   out.has_inventory = true;
   view.each<model::VolumeDeployment>([&](const model::VolumeDeployment& deployment) {
     if (is_awaiting(deployment, view)) out.awaiting.push_back({deployment.ns, deployment.mark.job});

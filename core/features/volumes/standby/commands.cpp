@@ -8,7 +8,6 @@
 #include "core/features/volumes/model/event_volume_moves.h"
 #include "core/features/volumes/moves/planning.h"
 #include "core/features/volumes/standby/failover.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/stored_record.h"
 #include "core/procedures/locks.h"
@@ -36,9 +35,7 @@ WallTime time_of_copy(Duration age, WallTime now) {
 
 // Both nodes report the stop of the primary's agent, since either may be unable to reach the servers.
 // The stop of the standby's agent replaces no such report, and ends when the standby is current again.
-void note_stopped_agent(model::VolumeStandby& standby, const model::StandbyReport& report,
-                        const model::StateView& view) {
-  if (model::cluster_level(view) < kLevel6) return;
+void note_stopped_agent(model::VolumeStandby& standby, const model::StandbyReport& report) {
   if (report.status.current && standby.stopped_agent == model::kAgentOfStandby) standby.stopped_agent.clear();
   if (report.stopped_agent == model::kAgentOfStandby ? standby.stopped_agent.empty()
                                                      : !report.stopped_agent.empty())
@@ -51,7 +48,7 @@ Result<Prepared> hand_over(const model::VolumeStandby& standby, Setting& s) {
   if (!volume || !volume->move.empty() || volume->node != standby.primary) return Prepared(Answer{});
   if (!hands_over(standby, s.view)) return Error{Errc::rejected, "the volumes wait for their machine"};
   TRY(auto move, plan_volume_move(s.view, *volume, standby.node, s.rng));
-  move.at_shutdown = model::cluster_level(s.view) >= kLevel6;
+  move.at_shutdown = true;
   return Prepared(Write{model::VolumeMoveStarted{std::move(move)}, Answer{}});
 }
 
@@ -68,7 +65,7 @@ Result<Prepared> prepare_report_of_primary(const model::StandbyReport& report, c
   auto standby = *stored;
   if (!standby.waived && standby.waiver == report.ended_waiver) standby.waiver.clear();
   if (!report.resumed)
-    note_stopped_agent(standby, report, view);
+    note_stopped_agent(standby, report);
   else if (standby.stopped_agent == report.stopped_agent)
     standby.stopped_agent.clear();
   if (standby.stopped_agent == stored->stopped_agent && standby.waiver == stored->waiver)
@@ -157,7 +154,7 @@ Result<Prepared> prepare(ReportStandby&& command, Setting& s) {
                                    .epoch = (report.status.current ? report.status : stored->status).epoch};
   for (const auto& member : standby.members)
     if (model::has_all(report.status.copied, {member})) status.copied.push_back(member);
-  note_stopped_agent(standby, report, s.view);
+  note_stopped_agent(standby, report);
   if (standby.is_in(model::FailoverStage::promoting) && report.failover == standby.failover->id)
     finish_promotion(standby, std::move(report.entries), s);
   return Prepared(Write{storing_standby(standby, s.view), Answer{}});

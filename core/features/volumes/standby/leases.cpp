@@ -8,7 +8,6 @@
 #include "core/features/volumes/model/backups.h"
 #include "core/features/volumes/model/volume_move.h"
 #include "core/model/node/advertised.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 
 namespace core::server {
@@ -35,9 +34,8 @@ model::NodePtr possible_dependence(const Setting& s) {
 // The decision stands while the primary is down, because it could not confirm the end of a waiver.
 void settle_lease(model::VolumeStandby& standby, const Setting& s) {
   const auto primary = s.view.node(standby.primary);
-  if (!primary || primary->away() || model::cluster_level(s.view) < kLevel6) return;
-  const bool waived =
-      !standby.pairing.empty() && model::node_level(*primary) >= kLevel6 && has_needed_server(primary, s);
+  if (!primary || primary->away()) return;
+  const bool waived = !standby.pairing.empty() && has_needed_server(primary, s);
   if (waived && !standby.waived) standby.waiver = make_uuid(s.rng);
   standby.waived = waived;
   standby.depends_on_standby = !waived && has_needed_server(s.view.node(standby.node), s);

@@ -154,8 +154,7 @@ core::Result<core::client::backups::Repository> probe_repository(const BackupOrd
 
 core::Status store_own_files(const core::client::backups::Work& work) {
   const auto& order = *work.order;
-  if (!work.owner.cluster.empty())
-    TRY(write_in_repository(order, core::model::kOwnerFile, core::to_json(work.owner) + "\n"));
+  TRY(write_in_repository(order, core::model::kOwnerFile, core::to_json(work.owner) + "\n"));
   if (order.run.recovery.empty()) return core::ok_status();
   TRY(const auto sealed,
       net::secure::seal_box(core::from_base64(order.run.recovery).value_or(""), work.password));

@@ -6,7 +6,7 @@
 namespace core::client::backups {
 
 Status check_identity(const model::BackupOrder& order, const Repository& repository) {
-  if (order.owner.cluster.empty() || !order.has_backups || order.run.takes_over) return ok_status();
+  if (!order.has_backups || order.run.takes_over) return ok_status();
   // This cluster may have initialized a new repository after the snapshot from which its servers were
   // restored.
   if (order.run.chooses && repository.owner && repository.owner->cluster == order.owner.cluster &&
@@ -23,11 +23,11 @@ Status check_identity(const model::BackupOrder& order, const Repository& reposit
           model::volume_command("backup -take-over", order.volume.ns, order.volume.id) + "`"};
 }
 
-// Release 0.4 writes no owner file. Such a repository belongs to this cluster if it opens with the cluster's
+// Release 0.4 wrote no owner file. Such a repository belongs to this cluster if it opens with the cluster's
 // password, or has a backup of this volume.
 bool is_foreign(const model::BackupOrder& order, const Repository& repository, const std::string& password,
                 const Snapshots& snapshots) {
-  if (order.owner.cluster.empty() || order.run.takes_over) return false;
+  if (order.run.takes_over) return false;
   if (const auto& owner = repository.owner)
     return owner->cluster != order.owner.cluster || owner->epoch > order.owner.epoch;
   return password != order.passwords.front() &&

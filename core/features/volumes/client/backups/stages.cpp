@@ -145,7 +145,6 @@ void BackupRunner::on_open(Run& run) {
     case BackupStage::saving:
       for (const auto& one : snapshots)
         if (one.kind == BackupKind::files) run.parent = one.id;
-      if (run.order->owner.cluster.empty()) return ask(run, Step::store_key);
       run.repository.owner = claim_of(*run.order, run.repository);
       return ask(run, Step::store_key, {.owner = *run.repository.owner});
     case BackupStage::keeping:

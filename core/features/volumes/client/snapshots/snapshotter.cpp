@@ -72,7 +72,7 @@ void Snapshotter::on(const volumes::Orders& orders) {
   orders_ = orders;
   ordered_at_ = now_.at;
   if (!waits_.in_call(Work::round)) waits_.clear(Work::round);
-  if (orders->has_inventory && !orders->reported.empty()) waits_.call(Work::strays, FindStrays{orders});
+  if (!orders->reported.empty()) waits_.call(Work::strays, FindStrays{orders});
   std::erase_if(followed_, [&](const model::VolumeDeployment& old) {
     return std::ranges::count(orders->deployments, old.mark, &model::VolumeDeployment::mark) == 0;
   });
@@ -89,7 +89,6 @@ void Snapshotter::list_directories() {
       sizes_.try_emplace(volume.id,
                          Size{{volume, is_stray}, is_stray ? now_.at : now_.at + kFirstMeasureDelay});
   };
-  if (!orders_->has_inventory) return;
   for (const auto& listed : orders_->volumes)
     if (listed.volume.state == model::DynamicHostVolumeState::ready) add(listed.volume, false);
   for (const auto& volume : strays_)
@@ -197,7 +196,7 @@ model::NodeInventory Snapshotter::inventory() const {
 
 void Snapshotter::report_if_due() {
   waits_.clear(Work::report);
-  if (!found_ || !orders_->has_inventory) return;
+  if (!found_) return;
   auto next = inventory();
   if (reported_ && to_compact_json(next) == to_compact_json(*reported_)) return;
   const bool is_urgent = !reported_ || urgent_part(next) != urgent_part(*reported_);

@@ -202,7 +202,7 @@ void Primary::extend(const std::string& pairing, Held by) {
   }
 }
 
-// All stamps of this run have stated `lease_`. A standby of 0.5 returns them without that member.
+// All stamps of this run have stated `lease_`.
 void Primary::on(const Extended& in) {
   const Instant stamped(in.stamp.since_boot);
   if (std::ranges::count(volumes_, in.pairing, &LeasedVolume::pairing) > 0) pinged_[in.pairing] = now_.at;

@@ -29,8 +29,7 @@ struct Stamp {
   std::string agent = {};
   Duration since_boot = {};
   bool stopping = false;  // the agent is about to stop, and the standby's copy may lack writes
-  // The lease that the agent takes when this stamp is returned. Agents of 0.5 send none, and take the
-  // longest.
+  // The lease that the agent takes when this stamp is returned.
   Duration lease = limits::kStandbyLease;
   bool wants_copy = false;  // the last task of a volume has ended since the standby's copy
   template <class Visit>

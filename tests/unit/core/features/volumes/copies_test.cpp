@@ -18,7 +18,7 @@ struct GuardingNode {
   test::MemoryVolumeDisk disk;
   NodeId self{test::uuid(1)};
   DynamicHostVolume volume = test::on(self, test::dynamic_host_volume(1));
-  NodeOrders orders{.has_all_backups = true, .has_generations = true};
+  NodeOrders orders{.has_all_backups = true};
   VolumeMove move;
   WallTime now{1'800'000'000'000'000'000};
   bool listed = true;

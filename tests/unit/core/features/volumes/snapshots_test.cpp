@@ -23,7 +23,7 @@ struct SnapshottingNode {
   test::MemoryVolumeDisk disk;
   test::MemoryPool pool{disk};
   test::MemorySnapshots store{disk, pool};
-  model::NodeOrders orders{.volumes = {{test::dynamic_host_volume(1), {}}}, .has_inventory = true};
+  model::NodeOrders orders{.volumes = {{test::dynamic_host_volume(1), {}}}};
   model::DynamicHostVolume& volume = orders.volumes[0].volume;
   Snapshotter machine{volume.node};
   Duration time = 1h, clock_error = {};

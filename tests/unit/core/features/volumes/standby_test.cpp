@@ -110,7 +110,7 @@ TEST_CASE("a node takes the lease that its stamps state, whatever the standby re
   PairedPrimary node(20s);
   auto stamp = from_json<Stamp>(to_json(node.stamp())).value();
   CHECK((stamp.lease == 20s));
-  stamp.lease = 30s;  // as after a standby of 0.5
+  stamp.lease = 30s;
   node.extend(stamp);
   CHECK((node.term->ends == node.now + 20s));
 }
@@ -277,9 +277,6 @@ TEST_CASE("a standby waits out the lease of each stamp that it has returned", "[
   Duration wait = 33s;
   bool restarts = false;
   SECTION("a short one") { node.extends(shorter), wait = 18s; }
-  SECTION("one of release 0.5") {
-    node.extends(from_json<Stamp>(R"({"Agent": "agent", "SinceBoot": 1})").value());
-  }
   SECTION("a long one before a short one") { node.extends({"an earlier agent"}), node.extends(shorter); }
   SECTION("the longest after its own restart") { node.extends(shorter), restarts = true, wait = 2s + 33s; }
   node.standby.failover = {.id = "f", .stage = model::FailoverStage::promoting};

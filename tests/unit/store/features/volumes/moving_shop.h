@@ -35,11 +35,11 @@ struct MovingShop {
   const std::string move_id = test::uuid(0xc000);
 
   MovingShop() {
-    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(kLevel4)}, .removed = {}});
+    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
     for (std::uint64_t n = 1; n <= 3; ++n)
       fed.done(NodeRegistered{.node = test::NodeBuilder(n)
                                           .attribute("plugins.host_volume.mkdir.version", "1")
-                                          .attribute(kLevelAttribute, to_string(kLevel4))
+                                          .attribute(kLevelAttribute, to_string(kLevel6))
                                           .attribute("number", std::to_string(n))
                                           .build(),
                               .evals = {}});

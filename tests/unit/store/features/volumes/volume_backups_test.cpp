@@ -46,7 +46,7 @@ struct BackupScene : test::Fed {
   std::vector<VolumeBackup> repository;
   std::vector<std::string> warnings;  // of the last command
 
-  explicit BackupScene(FeatureLevel level = kLevel4) {
+  explicit BackupScene(FeatureLevel level = kLevel6) {
     for (std::uint64_t n = 1; n <= 2; ++n)
       write(NodeRegistered{test::NodeBuilder(n)
                                .attribute(kLevelAttribute, to_string(level))
@@ -114,6 +114,12 @@ struct BackupScene : test::Fed {
     report({.snapshots = {repository.back()}});
     repository.back().complete = true;
     report({.snapshots = repository});
+  }
+  // Asks for a restore, whose node lists the repository.
+  void begin_fetching(const std::string& node = "") {
+    REQUIRE(ask(BackupOperation::restore, node).ok());
+    report({.snapshots = repository});
+    REQUIRE(stage() == BackupStage::fetching);
   }
   DynamicHostVolume volume() const {
     return *find_dynamic_host_volume(view(), "default", backed_volume().id);
@@ -256,7 +262,7 @@ TEST_CASE("a restore holds the volume only when the whole backup is there", "[ba
   CHECK_FALSE(s.ask(BackupOperation::restore).ok());
   REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
-  REQUIRE(s.ask(BackupOperation::restore).ok());
+  s.begin_fetching();
   s.pass(1min);
   CHECK_FALSE(s.volume().is_held());
   CHECK_FALSE(s.ask(BackupOperation::backup).ok());
@@ -284,7 +290,7 @@ TEST_CASE("a restore on another node takes the volume there", "[backups]") {
   BackupScene s;
   REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
-  REQUIRE(s.ask(BackupOperation::restore, test::uuid(2)).ok());
+  s.begin_fetching(test::uuid(2));
   s.report({});
   s.pass(1s);
   CHECK(s.volume().node.text == test::uuid(1));
@@ -319,14 +325,14 @@ TEST_CASE("a move never deletes the directory that a restore fills", "[backups][
                Catch::Contains("is under way (cleaning)"));
   }
   SECTION("both are proposed at once") {
-    REQUIRE(s.ask(BackupOperation::restore, move.source.text).ok());
+    s.begin_fetching(move.source.text);
     enter(MoveStage::cleaning);
     s.report({});
     CHECK_THAT(s.all().outcomes.back().error, Catch::Contains("is under way (cleaning)"));
     CHECK(s.volume().node == move.target);
   }
   SECTION("the restore comes first") {
-    REQUIRE(s.ask(BackupOperation::restore, move.source.text).ok());
+    s.begin_fetching(move.source.text);
     CHECK(next_stage() == MoveStage::starting);
     s.report({});
     s.pass(1s);
@@ -450,7 +456,7 @@ TEST_CASE("restic's answers are read as each release gives them", "[backups]") {
 }
 
 TEST_CASE("a restore takes the newest backup that the repository has", "[backups]") {
-  BackupScene s(kLevel5);
+  BackupScene s;
   REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
   s.pass(1min);
@@ -472,7 +478,7 @@ TEST_CASE("a restore takes the newest backup that the repository has", "[backups
 }
 
 TEST_CASE("backups without data neither push out nor hide the others", "[backups]") {
-  BackupScene s(kLevel5);
+  BackupScene s;
   for (const unsigned bytes : {5U, 5U, 0U, 0U}) {
     s.pass(1h);
     s.save(bytes);
@@ -485,7 +491,7 @@ TEST_CASE("backups without data neither push out nor hide the others", "[backups
 
 TEST_CASE("the last backup before a great shrink stays until the backups have grown again", "[backups]") {
   using Sizes = std::vector<std::uint64_t>;
-  BackupScene s(kLevel5);
+  BackupScene s;
   const auto kept_after = [&](const Sizes& saved) {
     for (const auto bytes : saved) {
       s.pass(1h);
@@ -507,7 +513,7 @@ TEST_CASE("the last backup before a great shrink stays until the backups have gr
 }
 
 TEST_CASE("a restore takes a backup that has shrunk drastically only by its ID", "[backups]") {
-  BackupScene s(kLevel5);
+  BackupScene s;
   const auto save = [&](std::initializer_list<std::uint64_t> sizes) {
     for (const auto bytes : sizes) {
       s.pass(1h);
@@ -535,7 +541,7 @@ TEST_CASE("a restore takes a backup that has shrunk drastically only by its ID",
     check_names_both(copy.text(), 3);
     CHECK_THAT(copy.command, Catch::EndsWith("BACKUP NODE"));
     check_names_both(restore(), 3);
-    CHECK(s.problem() == "");
+    CHECK(s.problem() == "volume data: its backups may lack its data");
     REQUIRE(s.submit(server::RunVolumeBackup{BackupOperation::restore, "default", s.volume().id,
                                              test::uuid(77), id(3), ""})
                 .ok());
@@ -571,7 +577,7 @@ TEST_CASE("a restore takes a backup that has shrunk drastically only by its ID",
 }
 
 TEST_CASE("a trial cluster makes no backups", "[backups]") {
-  BackupScene s(kLevel5);
+  BackupScene s;
   s.write(RecordsChanged{
       .only_if = {}, .records = {{kTrialRecord.kind, kTrialRecord.name, {"{}"}, {}, {}}}, .removed = {}});
   s.pass(48h);
@@ -581,7 +587,7 @@ TEST_CASE("a trial cluster makes no backups", "[backups]") {
 }
 
 TEST_CASE("a procedure locks its volume, gets stuck, and can be canceled", "[backups][procedures]") {
-  BackupScene s(kLevel5);
+  BackupScene s;
   REQUIRE(s.ask(BackupOperation::backup).ok());
   s.save();
   s.pass(1s);

@@ -10,7 +10,6 @@
 #include "core/features/volumes/copies/volume_copy_api.h"
 #include "core/features/volumes/model/split_volumes.h"
 #include "core/model/job/properties.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/volume/own_volumes.h"
 #include "core/sched/scheduler.h"
 #include "tests/unit/store/features/volumes/moving_shop.h"
@@ -27,7 +26,6 @@ struct ComposedShop : MovingShop {
   server::VolumeFailover duty;
 
   ComposedShop() {
-    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(kLevel5)}, .removed = {}});
     job.groups = {group("tool")};
     job.meta[kProjectMeta] = "shop";
     for (auto& [name, request] : job.groups[0].volumes) request.per_alloc = true;

@@ -25,9 +25,7 @@ namespace {
 
 // Only the volume "a" has the block.
 struct StandbyShop : moving_shop::MovingShop {
-  explicit StandbyShop(const std::optional<StandbyPolicy>& policy = StandbyPolicy{.failover = true},
-                       FeatureLevel level = kLevel6) {
-    fed.done(RecordsChanged{.only_if = {}, .records = {level_record(level)}, .removed = {}});
+  explicit StandbyShop(const std::optional<StandbyPolicy>& policy = StandbyPolicy{.failover = true}) {
     for (std::uint64_t n = 1; n <= 3; ++n) set_support(node(n), "true");
     set_block(policy);
     run();
@@ -37,7 +35,7 @@ struct StandbyShop : moving_shop::MovingShop {
     auto changed = *fed.view().node(id);
     changed.attributes = test::NodeBuilder(1)
                              .attribute("plugins.host_volume.mkdir.version", "1")
-                             .attribute(kLevelAttribute, to_string(kLevel5))
+                             .attribute(kLevelAttribute, to_string(kLevel6))
                              .attribute(kStandbyAttribute, support)
                              .build()
                              .attributes;
@@ -165,10 +163,9 @@ TEST_CASE("a standby that was stopped takes over by itself only after it has bee
 }
 
 TEST_CASE("a crash fails over unless a stop of the primary's agent is stored", "[volumes][standby]") {
-  const auto level = GENERATE(kLevel5, kLevel6);
-  StandbyShop s(StandbyPolicy{.failover = true}, level);
+  StandbyShop s;
   s.report_agent("first");
-  if (level == kLevel6) s.report_agent("first", true);
+  s.report_agent("first", true);
   s.report_agent("of another node", false, s.standby().node);
   s.lose_primary();
   CHECK(s.standby().is_fenced());
@@ -304,7 +301,6 @@ TEST_CASE("the lease is waived only where the servers have no majority without t
     auto changed = *s.fed.view().node(id);
     auto attributes = changed.attributes.to_map();
     attributes[std::string(kServerAttribute)] = "server of " + id.text;
-    attributes[std::string(kLevelAttribute)] = to_string(kLevel6);
     changed.attributes = StringMap(attributes);
     s.fed.done(NodeRegistered{.node = changed, .evals = {}});
   }
