@@ -54,7 +54,7 @@ void print_job_warnings(const Call& call, const std::string& warnings) {
   if (!warnings.empty()) call.err(fitted("Job Warnings:\n" + warnings, call.context.columns));
 }
 
-// Carries out a change with the requests that release 0.5 knows.
+// Carries out a change that the servers cannot take as a whole.
 class SeparateRequests {
  public:
   SeparateRequests(const Call& call, const ProjectChange& change) : call_(call), change_(change) {}
@@ -144,9 +144,7 @@ core::Result<std::optional<ProjectResponse>> hand_over(const Call& call, const P
   auto reply = call.api.change(
       "/v1/compose/" + path_id(change.project) + "/" + std::string(core::to_word(change.verb)),
       std::move(body), {});
-  if (!reply.ok() &&
-      (reply.error().code == core::Errc::not_found || reply.error().code == core::Errc::denied))
-    return Response();
+  if (!reply.ok() && reply.error().code == core::Errc::denied) return Response();
   if (!reply.ok()) return core::within(failing, std::move(reply).error());
   if (reply->conflict) {
     using Conflict = std::map<std::string, std::string>;

@@ -41,8 +41,8 @@ struct AppliedChange {
 // Returns when the containers have stopped and the volumes are deleted. Errc::in_use: the project is locked
 // or has changed, so the caller has to plan again.
 //
-// The command sends the requests one by one if the servers have release 0.5, if the change is too large for
-// one request, or if the token lacks the right for a part of it.
+// The command sends the requests one by one if the change is too large for one request, or if the token
+// lacks the right for a part of it.
 core::Result<AppliedChange> apply_change(const Call& call, ProjectChange change, Deadline deadline = {});
 
 // Deletes the volumes, and continues if one cannot be deleted. Returns the exit code.

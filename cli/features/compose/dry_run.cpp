@@ -7,7 +7,6 @@
 namespace cli::compose {
 namespace {
 
-// Servers of release 0.5 send only `Warnings`.
 struct ForeseenRegistration {
   std::string job_warnings, refusal;
   std::vector<std::string> warnings;

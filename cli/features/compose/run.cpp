@@ -227,7 +227,6 @@ class OneOffRun {
   core::Status check_not_cut_short(const core::model::Allocation& alloc) const {
     const auto why = core::compose::why_cut_short(alloc);
     if (!why) return core::ok_status();
-    TRY(stop_job(call_, id_));  // servers of release 0.4 would replace the allocation
     return core::Error{core::Errc::rejected,
                        "The command has no result on node " + core::quoted(alloc.node_name) + ": " + *why +
                            ". It may have done some or all of its work, and is not started again."};

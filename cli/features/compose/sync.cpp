@@ -100,8 +100,6 @@ class DeliveryWait {
     const auto delivery = delivery_of(call_, one);
     // A node does not know an allocation that has only just been placed.
     if (!delivery.ok() && one.has_started()) {
-      if (delivery.error().code == core::Errc::not_found)
-        return core::Error{core::Errc::unsupported, "its node has release 0.5"};
       const auto since = silent_.try_emplace(one.alloc.node_id.text, asked).first->second;
       if (call_.context.now() - since >= kNodeAnswerAwaited)
         return core::within("its node does not answer", delivery.error());
@@ -200,13 +198,6 @@ class FileSync {
   core::Status prepare() {
     file_.job = job_;
     receivers_ = core::compose::request_in_place(file_.job, file_.attached);
-    TRY(const auto containers, containers_of(call_, stack_.name));
-    for (const auto& one : containers)
-      if (receivers_.contains(one.service) && one.has_started() && !one.alloc.terminal())
-        if (const auto known = delivery_of(call_, one);
-            !known.ok() && known.error().code == core::Errc::not_found)
-          return refused_sync(container_on_node(one) +
-                              " cannot get files while it runs: its node has release 0.5.");
     TRY(const auto now, progress_of(call_, job_));
     core::compose::keep_ended(now, {}, file_.job);
     TRY(const auto reply, project::plan_of(call_, file_));

@@ -18,15 +18,6 @@ namespace {
 using core::model::ProjectRequest;
 using core::model::ProjectVerb;
 
-// Commands take this for a server of an earlier release, and send their requests one by one.
-bool lacks_operations(const Call& call) {
-  const auto& level = call.api().self.level;
-  if (level && level() >= core::kLevel6) return false;
-  call.fail(404,
-            "the operations of projects need release " + core::release_of(core::kLevel6) + " on all servers");
-  return true;
-}
-
 core::Status check_project_rights(const Call& call, const ProjectRequest& request) {
   const auto& work = request.work;
   const std::pair<bool, Right> needs[] = {
@@ -117,7 +108,6 @@ void settle_next_job(const Call& call, const std::shared_ptr<Handover>& handover
 template <ProjectVerb kVerb>
 core::Status begin_project_operation(const Call& call) {
   using core::limits::kOperationJobsMax;
-  if (lacks_operations(call)) return core::ok_status();
   if (call.ns() == "*") return core::invalid("a project needs a specific namespace, not \"*\"");
   // Unlike body_as(), this does not count the objects of all jobs together. Each job has its own limit.
   TRY(const auto document, call.body());
@@ -143,7 +133,6 @@ core::Status begin_project_operation(const Call& call) {
 }
 
 void read_project_operations(const Call& call) {
-  if (lacks_operations(call)) return;
   call.gateway().current_state([call](const auto& view) {
     if (!view.ok()) return call.fail(view.error());
     const core::model::StateView& state = **view;

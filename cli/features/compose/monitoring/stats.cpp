@@ -59,7 +59,7 @@ std::string in_and_out(std::uint64_t in, std::uint64_t out) {
   return docker_size(in, false) + " / " + docker_size(out, false);
 }
 
-// `limit` is 0 if the container has none. `counters` is null for a node of release 0.5.
+// `limit` is 0 if the container has none. `counters` is null if the node has not sent them.
 void add_figures(const TaskUsage& usage, const core::usage::TaskCounters* counters, std::uint64_t limit,
                  ContainerStats& out) {
   // The kernel frees the cache of files before it kills for memory.

@@ -39,7 +39,7 @@ Row process_row(const Container& container, const core::usage::Process& process,
 // Empty if the answer has all processes of the container, or if that has ended meanwhile.
 std::string why_incomplete(const Container& container, const core::Result<ProcessesByTask>& answer) {
   if (!answer.ok() && answer.error().code == core::Errc::not_found)
-    return "the container is gone, or its node or the agent runs a release before 0.6";
+    return "the container is gone, or its node cannot be reached";
   if (!answer.ok()) return answer.error().detail;
   const auto list = answer->find(container.service);
   if (list == answer->end()) return "";

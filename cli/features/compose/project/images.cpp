@@ -56,7 +56,7 @@ std::pair<const core::model::TaskGroup*, const core::model::Task*> find_service(
   UNREACHABLE();
 }
 
-// Polls one lookup until it is done. Agents of release 0.4 lack the route; the result then names no node.
+// Polls one lookup until it is done.
 core::Result<ImageLookupState> look_up_once(const Call& call, core::model::ImageLookup asked, bool quiet) {
   constexpr auto kFailing = "cannot look up the image";
   asked.id = net::secure::random_uuid();
@@ -65,12 +65,10 @@ core::Result<ImageLookupState> look_up_once(const Call& call, core::model::Image
   const auto began = call.context.now();
   const auto awaited = "the lookup of image " + asked.image;
   const auto poll = [&]() -> core::Result<bool> {
-    const auto reply = ask_aloud(call, awaited, [&](const Call& one) {
-      return one.put(kFailing, "/v1/images/lookup", core::to_json(asked));
-    });
-    if (!reply.ok() && reply.error().code == core::Errc::not_found && state.node.empty()) return true;
-    if (!reply.ok()) return reply.error();
-    TRY(state, call.shown<ImageLookupState>(kFailing, reply->body.root()));
+    TRY(const auto reply, ask_aloud(call, awaited, [&](const Call& one) {
+          return one.put(kFailing, "/v1/images/lookup", core::to_json(asked));
+        }));
+    TRY(state, call.shown<ImageLookupState>(kFailing, reply.body.root()));
     asked.nodes = {state.node};
     if (!quiet && !state.progress.empty() && std::exchange(said, state.progress) != state.progress)
       call.err("==> " + state.node_name + ": " + said);
@@ -127,7 +125,7 @@ core::Result<Translation> Pinning::translate() const {
   return job_of(call_, project_, true, options_.one_off, images_);
 }
 
-Pinning::Found Pinning::find(const Translation& draft, const std::string& service, bool refresh) {
+core::Result<ServiceImage> Pinning::find(const Translation& draft, const std::string& service, bool refresh) {
   const auto& written = project_.root["services"][service];
   const auto fault = [&](const std::string& why) {
     return core::Error{core::Errc::rejected,
@@ -142,9 +140,9 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
   refresh = refresh && image.pushed.empty();
   if (!refresh || refreshed_.contains(image.name))
     if (auto known = choose_image(service, image, refresh ? ServiceImages() : images_.known, pins_))
-      return known;
+      return std::move(*known);
   if (options_.dry_run && options_.builds && image.pushed.empty() && is_built(project_, image.name))
-    return std::optional(image);
+    return image;
 
   const auto [group, task] = find_service(draft.job, service);
   const auto state = look_up(call_,
@@ -157,9 +155,7 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
   // A token that may only plan cannot look images up, which says nothing about the real run.
   if (!state.ok() && state.error().code == core::Errc::denied) options_.foresees = false;
   if (!state.ok()) return fault(state.error().detail);
-  if (state->node.empty() && images_.known.contains(service))
-    return fault("no agent of release 0.5 is there to look it up");
-  if (state->node.empty()) return std::optional<ServiceImage>();
+  if (state->node.empty()) return fault("no node can look it up");
   image.digest = state->facts.digest;
   image.volumes = state->facts.volumes;
   // Podman would not fill a host volume from the image.
@@ -172,7 +168,7 @@ Pinning::Found Pinning::find(const Translation& draft, const std::string& servic
   }
   pins_[service] = image;
   if (refresh) note_pull(image, pins_), refreshed_.insert(image.name);
-  return std::optional(std::move(image));
+  return image;
 }
 
 core::Status Pinning::settle_one(const Translation& draft, const std::string& service) {
@@ -183,11 +179,9 @@ core::Status Pinning::settle_one(const Translation& draft, const std::string& se
     return found.error();
   if (!found.ok()) {
     call_.err("Warning: " + found.error().detail);
-  } else if (*found) {
-    pins_[service] = images_.known[service] = **found;
-    images_.legacy.erase(service);
   } else {
-    images_.legacy.insert(service);
+    pins_[service] = images_.known[service] = *found;
+    images_.legacy.erase(service);
   }
   return core::ok_status();
 }
@@ -215,8 +209,8 @@ core::Status Pinning::confirm_losses(const Services& services) const {
   if (!unpinned.empty())
     call_.err(
         fitted(std::format("Warning: as in release 0.4, these services have no pinned image, and lose what "
-                           "they write to its VOLUMEs: {}. Save such files with 'nomad compose cp'. Once the "
-                           "cluster is upgraded, run 'nomad compose up --force-recreate'.",
+                           "they write to its VOLUMEs: {}. Save such files with 'nomad compose cp'. To pin "
+                           "them, run 'nomad compose up --force-recreate'.",
                            core::join(unpinned, ", ")),
                call_.context.columns));
   std::string commands;
@@ -240,8 +234,7 @@ core::Status Pinning::confirm_losses(const Services& services) const {
 
 core::Status Pinning::pull(const Translation& draft, const std::string& service) {
   TRY(const auto image, find(draft, service, true));
-  if (!image) return core::Error{core::Errc::unsupported, "Pulling needs servers and a node of release 0.5"};
-  if (image->pushed.empty()) (pins_[service] = *image).pending = true;
+  if (image.pushed.empty()) (pins_[service] = image).pending = true;
   return core::ok_status();
 }
 

@@ -38,8 +38,8 @@ class Pinning {
   core::Status store() const;
 
  private:
-  using Found = core::Result<std::optional<core::compose::ServiceImage>>;  // unset: no node supports lookups
-  Found find(const core::compose::Translation& draft, const std::string& service, bool refresh);
+  core::Result<core::compose::ServiceImage> find(const core::compose::Translation& draft,
+                                                 const std::string& service, bool refresh);
   core::Status settle_one(const core::compose::Translation& draft, const std::string& service);
 
   const Call& call_;

@@ -23,10 +23,8 @@ bool must_wait(const std::optional<core::model::ProjectLock>& lock, const LockWa
 }  // namespace
 
 core::Result<core::model::ProjectStatus> project_status(const Call& call, const std::string& project) {
-  auto status = read_aloud<core::model::ProjectStatus>(call, "Error querying the project's procedures",
-                                                       "/v1/compose/" + path_id(project) + "/operations");
-  if (!status.ok() && status.error().code == core::Errc::not_found) return core::model::ProjectStatus();
-  return status;
+  return read_aloud<core::model::ProjectStatus>(call, "Error querying the project's procedures",
+                                                "/v1/compose/" + path_id(project) + "/operations");
 }
 
 core::Status poll_project(

@@ -12,7 +12,6 @@ namespace cli::project {
 
 using Deadline = std::optional<core::WallTime>;
 
-// Empty with servers of release 0.5.
 core::Result<core::model::ProjectStatus> project_status(const Call& call, const std::string& project);
 // Reads the status until `is_done` returns true or an error, also across an election.
 core::Status poll_project(

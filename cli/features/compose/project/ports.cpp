@@ -26,8 +26,8 @@ struct NamedNode {
   }
 };
 
-// Empty if the ports are free, or if the node cannot be asked, as one of release 0.5. A node that answers
-// checks them again before it stops a container.
+// Empty if the ports are free, or if the node cannot be asked. A node that answers checks them again before
+// it stops a container.
 std::string port_trouble(const Call& call, const core::NodeId& node, const core::model::PortsToCheck& asked) {
   constexpr auto kFailing = "cannot check the ports";
   const auto reply =

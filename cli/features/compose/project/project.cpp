@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/common/attachments.h"
 #include "cli/features/compose/project/checkout_guard.h"
 #include "cli/features/compose/project/docker_data.h"
 #include "cli/features/compose/project/images.h"
@@ -23,7 +22,6 @@
 #include "core/features/compose/read/print.h"
 #include "core/features/compose/read/scalars.h"
 #include "core/model/node/node.h"
-#include "core/model/settings/cluster_level.h"
 
 extern char** environ;
 
@@ -78,11 +76,6 @@ core::Status add_cluster_facts(const Call& call, core::compose::Facts& facts) {
     for (const auto& volume : *volumes) facts.volumes->insert(volume.name);
   }
   return core::ok_status();
-}
-
-bool is_before_level5(const core::compose::NodeFacts& node) {
-  const auto level = node.attributes.find(core::model::kLevelAttribute);
-  return level == node.attributes.end() || core::model::announced_level(level->second, "") < core::kLevel5;
 }
 
 image::Build build_of(const Project& project, const Node& service, const Builds& builds,
@@ -263,14 +256,8 @@ core::Result<core::compose::Translation> job_of(const Call& call, const Project&
   facts.one_off = std::move(one_off);
   facts.images = std::move(images);
   if (asks_cluster) TRY(add_cluster_facts(call, facts));
-  // Large attachments are not used while a node has release 0.4. That node may hold a volume which 0.4 has
-  // mounted without the files of its large folder.
-  const bool has_old_node = facts.nodes && std::ranges::any_of(*facts.nodes, is_before_level5);
   for (const auto& path : core::compose::local_paths(project)) {
-    auto content = has_old_node ? read_attachment(path) : read_local(path);
-    if (has_old_node && !content.ok() && content.error().code == core::Errc::too_large)
-      content = core::within("until all nodes have release 0.5", content.error());
-    facts.paths.emplace(path, std::move(content));
+    facts.paths.emplace(path, read_local(path));
     if (struct stat file{}; ::stat(path.c_str(), &file) == 0) facts.owners[path] = {file.st_uid, file.st_gid};
   }
   TRY(auto out, core::compose::translate(project, facts));

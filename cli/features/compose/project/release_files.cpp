@@ -31,7 +31,7 @@ core::Result<std::optional<FollowedSettings>> followed_settings(
   std::optional<FollowedSettings> out;
   if (registered && core::compose::deployed_commit(*registered).empty()) return out;
   const auto reply = call.api.get("/v1/git/repository/" + path_id(project));
-  // Without a job nothing is at stake, and the agent need not know this route.
+  // Without a job nothing is at stake.
   if (!reply.ok() && (!registered || reply.error().code == core::Errc::not_found)) return out;
   if (!reply.ok()) return core::within("Error querying the project's repository", reply.error());
   TRY(core::decode(reply->body.root().find("Source").value.find("Settings").value, out));

@@ -64,7 +64,7 @@ void SeedReport::add(const SeededPlace& place, core::model::SeedPlan plan, bool 
   std::ranges::set_difference(plan.conflicts, plan.databases, std::back_inserter(plain));
   conflicts_ += seeded_lines(place, plain);
   if (!plan.databases.empty()) databases_ += seeded_lines(place, plan.databases) + replacing_commands(place);
-  (plan.uses_trash ? removals_ : final_removals_) += seeded_lines(place, plan.remove);
+  removals_ += seeded_lines(place, plan.remove);
   kept_ += seeded_lines(place, plan.kept);
   if (is_one_off) shared_ += seeded_lines(place, plan.write);
   if (plan.changed_data.empty()) return;
@@ -73,10 +73,6 @@ void SeedReport::add(const SeededPlace& place, core::model::SeedPlan plan, bool 
                   "its own:{}{}\nIf "
                   "these files are not data, set `x-data: false` on their mount.",
                   place.folder.path, seeded_lines(place, plan.changed_data), replacing_commands(place)));
-}
-
-void SeedReport::add_unsafe(const SeededPlace& place, const core::model::SeedPlan& plan) {
-  unsafe_ += seeded_lines(place, plan.changed_data) + seeded_lines(place, plan.kept);
 }
 
 core::Status SeedReport::refusal() const {
@@ -90,9 +86,6 @@ core::Status SeedReport::refusal() const {
   if (!databases_.empty())
     text += "Your copies of these files do not fit a database that a service has changed or has open:" +
             databases_ + "\nTo keep the service's database, move yours out of the project.\n";
-  if (!unsafe_.empty())
-    text += "These files may be data, and their node has release 0.5, which would overwrite or delete them:" +
-            unsafe_ + "\nUpgrade that node, or deploy from a checkout that has them as they were uploaded.\n";
   return text.empty() ? core::ok_status() : core::Error{core::Errc::conflict, text + "Nothing was changed."};
 }
 
@@ -106,11 +99,6 @@ void SeedReport::print() const {
         std::format("the project no longer has these files, so they go from their volumes to the trash. "
                     "'nomad volume trash' lists them for a week, as VOLUME{}:{}",
                     core::model::kSupersededEnding, removals_));
-  if (!final_removals_.empty())
-    warn(
-        "the project no longer has these files, so they are deleted from their volumes. Their node has "
-        "release 0.5, which does not keep them in the trash:" +
-        final_removals_);
   if (!shared_.empty())
     warn("the command gets your version of these files, and so do the running services that mount them:" +
          shared_);

@@ -23,9 +23,7 @@ class SeedReport {
       : call_(call), project_(std::move(project)), is_silent_(is_silent) {}
 
   void add(const SeededPlace& place, core::model::SeedPlan plan, bool is_one_off);
-  // For FolderUpload::unsafe.
-  void add_unsafe(const SeededPlace& place, const core::model::SeedPlan& plan);
-  // Errc::conflict if source was changed on both sides, or a node would lose data.
+  // Errc::conflict if source was changed on both sides.
   core::Status refusal() const;
   void print() const;
   // Prints the warning, unless this command has done so. It compares a folder for each job and each attempt.
@@ -37,8 +35,8 @@ class SeedReport {
   const Call& call_;
   std::string project_;
   bool is_silent_;
-  std::string conflicts_, databases_, unsafe_, removals_, final_removals_, kept_, shared_;  // lists of paths
-  std::vector<std::string> changed_data_;                                                   // warnings
+  std::string conflicts_, databases_, removals_, kept_, shared_;  // lists of paths
+  std::vector<std::string> changed_data_;                         // warnings
 };
 
 // True for the first call with that text in this command.

@@ -10,7 +10,6 @@
 #include "cli/features/compose/project/uploads.h"
 #include "core/features/compose/decisions/folder_uploads.h"
 #include "core/model/job/properties.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace cli::project {
 namespace {
@@ -19,14 +18,6 @@ using core::compose::FolderState;
 using core::compose::FolderUpload;
 using core::model::Seed;
 using core::model::SeedPlan;
-
-struct SeededNode {
-  std::map<std::string, std::string> attributes;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("Attributes", &SeededNode::attributes);
-  }
-};
 
 // What registered_job() leaves out, since it cannot be submitted.
 struct SeededJob {
@@ -49,8 +40,6 @@ void merge_seed_plan(SeedPlan& all, const SeedPlan& more) {
     all.*list = std::move(both);
   }
   std::erase_if(all.revisions, [&](const auto& one) { return std::ranges::count(more.revisions, one) == 0; });
-  all.uses_trash = all.uses_trash && more.uses_trash;
-  all.knows_data = all.knows_data && more.knows_data;
   all.changes_source = all.changes_source || more.changes_source;
 }
 
@@ -120,18 +109,12 @@ class SeedCheck {
 
   // ---- asking the nodes
 
-  // A node of release 0.5 refuses the fields that it does not know.
   core::Result<Reply> ask_node(const std::string& failing, const std::string& node, const Seed& part) const {
-    const auto ask = [&](const Seed& seed) {
-      return ask_aloud(call_, "node " + call_.id(node) + " to compare the files of volume " + seed.volume,
-                       [&](const Call& one) {
-                         return one.put(failing, "/v1/client/volume/seed", core::to_compact_json(seed),
-                                        {{"node_id", node}});
-                       });
-    };
-    auto reply = ask(part);
-    if (reply.ok() || part.checkout.empty() || knows_data(node)) return reply;
-    return ask({part.volume, part.subpath, part.entries, part.from, part.to});
+    return ask_aloud(
+        call_, "node " + call_.id(node) + " to compare the files of volume " + part.volume,
+        [&](const Call& one) {
+          return one.put(failing, "/v1/client/volume/seed", core::to_compact_json(part), {{"node_id", node}});
+        });
   }
 
   // Unset if no node has the volume yet.
@@ -150,12 +133,6 @@ class SeedCheck {
           all = std::move(plan);
       }
     return all;
-  }
-
-  bool knows_data(const std::string& node) const {
-    auto known = call_.read<SeededNode>("Error querying node", "/v1/node/" + path_id(node));
-    return known.ok() &&
-           core::model::announced_level(known->attributes[core::model::kLevelAttribute], "") >= core::kLevel6;
   }
 
   // Whether all files are as an earlier release has seeded them.
@@ -196,7 +173,6 @@ class SeedCheck {
     auto plan = preview(seed);
     if (!plan.ok()) return settle_unanswered(name, place, local, plan.error());
     if (!*plan) return settle_new(name, place, local);
-    if (!(*plan)->knows_data) TRY(plan_for_old_node(name, seed, **plan));
     core::compose::accept_deletions(local.note_deleted((*plan)->kept), **plan);
 
     auto state = state_of(name, place, std::move(**plan));
@@ -205,30 +181,15 @@ class SeedCheck {
              !std::ranges::binary_search(state.plan.data, entry.first);
     });
     // The volume has a copy in place of a link that release 0.5 has uploaded.
-    std::erase_if(state.plan.changed_data, [&](const std::string& path) {
-      return state.plan.knows_data && local.has_followed_link_at(path);
-    });
+    std::erase_if(state.plan.changed_data,
+                  [&](const std::string& path) { return local.has_followed_link_at(path); });
     if (std::ranges::count(state.plan.revisions, "") > 0 && state.plan.changed_data.empty())
       state.matches_base = matches_base(name, place);
     // What the plan still has to do then comes from links of which the volume has copies.
     if (state.matches_base)
       state.plan.write = state.plan.remove = state.plan.conflicts = state.plan.kept = {};
-    const auto upload = choose_upload(state);
-    if (is_deployed(name)) report(place, state, upload);
-    return carry_out(name, upload, local, state.plan.data);
-  }
-
-  // Such a node gets the attachment as it was read, with copies in place of links, so the plan is for that.
-  core::Status plan_for_old_node(const std::string& name, const Seed& seed, SeedPlan& plan) const {
-    TRY(const auto files, files_of(next_.attachments.at(name)));
-    if (const auto plain = core::model::seed_of(seed.volume, seed.subpath, files);
-        plain.entries != seed.entries) {
-      TRY(auto again, preview(plain));
-      if (again) plan = std::move(*again);
-    }
-    plan.knows_data = false;
-    core::compose::sort_old_plan(seed, plan);
-    return core::ok_status();
+    if (is_deployed(name)) report(place, state);
+    return carry_out(name, choose_upload(state), local, state.plan.data);
   }
 
   bool is_deployed(const std::string& name) const {
@@ -236,9 +197,8 @@ class SeedCheck {
                    [](const auto& group, const auto&, const auto&) { return group.count != 0; });
   }
 
-  void report(const SeededPlace& place, const FolderState& state, FolderUpload upload) {
+  void report(const SeededPlace& place, const FolderState& state) {
     const auto& plan = state.plan;
-    if (upload == FolderUpload::unsafe) return report_.add_unsafe(place, plan);
     report_.add(place, plan, state.is_one_off);
     if (!plan.write.empty() || !plan.remove.empty()) outdated_.insert(place.service);
     if (!plan.moving_in.empty()) moving_in_.insert(place.folder.path);
@@ -246,27 +206,14 @@ class SeedCheck {
 
   core::Status settle_new(const std::string& name, const SeededPlace& place, const LocalFolder& local) {
     if (local.may_have_data() && is_deployed(name)) moving_in_.insert(place.folder.path);
-    const auto is_old = [&](const core::NodeId& node) { return !knows_data(node.text); };
-    const bool meets_old_node = any_use(next_.job, name, [&](const auto& group, const auto&, const auto&) {
-      return next_.nodes.contains(group.name) && std::ranges::any_of(next_.nodes.at(group.name), is_old);
-    });
-    if (meets_old_node && local.may_have_data())
-      report_.warn("while a node has release 0.5, the files in " + place.folder.path +
-                   " lose their owners and times; 'nomad volume import' keeps them");
-    // Such a node would take the manifest for a file of the folder.
-    const bool is_plain = place.is_file || meets_old_node;
-    return carry_out(name, is_plain ? FolderUpload::all : FolderUpload::source, local, {});
+    return carry_out(name, place.is_file ? FolderUpload::all : FolderUpload::source, local, {});
   }
 
-  // A node that knows of data keeps the seed away from it, once it is back.
+  // The node keeps the seed of a folder away from its data, once it is back.
   core::Status settle_unanswered(const std::string& name, const SeededPlace& place, const LocalFolder& local,
                                  const core::Error& error) {
     if (error.code == core::Errc::denied && !options_.refuses) return core::ok_status();
-    const bool is_safe = place.is_file ? !local.may_have_data()
-                                       : std::ranges::all_of(place.volumes, [&](const ProjectVolume& volume) {
-                                           return knows_data(volume.node);
-                                         });
-    if (is_safe) {
+    if (!place.is_file || !local.may_have_data()) {
       report_.warn(error.detail + ". Data, and files that a service has changed, stay as they are");
       return carry_out(name, place.is_file ? FolderUpload::all : FolderUpload::source, local, {});
     }
@@ -282,7 +229,7 @@ class SeedCheck {
     const bool is_copied = any_use(next_.job, name, [](const auto&, const auto& task, const auto& use) {
       return seeded_mount(task, use) == nullptr;
     });
-    if (is_copied || upload == FolderUpload::all || upload == FolderUpload::unsafe) return core::ok_status();
+    if (is_copied || upload == FolderUpload::all) return core::ok_status();
     if (upload == FolderUpload::source) {
       // The data moves into the volume of each node that joins later.
       const bool is_global = any_use(

@@ -48,8 +48,6 @@ core::Result<net::secure::Key> namespace_secret(const Call& call) {
   constexpr auto kFailing = "cannot get the key for large files";
   const auto reply = call.put(kFailing, "/v1/images/attachment-secret", "{}");
   if (!reply.ok() && reply.error().code == core::Errc::denied) return net::secure::random_key();
-  if (!reply.ok() && reply.error().code == core::Errc::not_found)
-    return core::Error{core::Errc::unsupported, "more than 2 MiB of files need servers of release 0.5"};
   if (!reply.ok()) return reply.error();
   using Answer = std::map<std::string, std::string>;
   TRY(auto answer, call.shown<Answer>(kFailing, reply->body.root()));

@@ -6,8 +6,6 @@
 namespace core::compose {
 namespace {
 
-using model::SeedTrait;
-
 bool changes_files(const model::SeedPlan& plan) {
   return !plan.write.empty() || !plan.remove.empty() || !plan.set_mode.empty() || !plan.conflicts.empty();
 }
@@ -20,17 +18,13 @@ FolderUpload without_content(const FolderState& state) {
 
 bool is_seeded_with_registered(const FolderState& state) {
   const auto& current = state.plan.revisions;
-  const bool is_unknown = !state.plan.knows_data || std::ranges::count(current, "") > 0;
+  const bool is_unknown = std::ranges::count(current, "") > 0;
   return !state.revision.empty() &&
          (std::ranges::count(current, state.revision) > 0 || (is_unknown && state.is_stable));
 }
 
 FolderUpload choose_upload(const FolderState& state) {
   const auto& plan = state.plan;
-  if (!plan.knows_data) {
-    if (plan.changed_data.empty() && plan.kept.empty()) return FolderUpload::all;
-    return changes_files(plan) ? FolderUpload::unsafe : without_content(state);
-  }
   if (state.is_file) return plan.data.empty() ? FolderUpload::all : without_content(state);
   const bool is_unchanged = state.matches_base || (!plan.changes_source && plan.conflicts.empty());
   if (is_unchanged && is_seeded_with_registered(state)) return FolderUpload::stored;
@@ -40,42 +34,12 @@ FolderUpload choose_upload(const FolderState& state) {
   return is_needless && !changes_files(plan) ? FolderUpload::none : FolderUpload::source;
 }
 
-void sort_old_plan(const model::Seed& seed, model::SeedPlan& plan) {
-  const auto traits_at = [&](const std::string& path) {
-    const auto found = seed.traits.find(path);
-    return found == seed.traits.end() ? 0 : found->second;
-  };
-  // Such a node tells of a task's writes only by a conflict.
-  const bool is_written = std::ranges::any_of(
-      plan.conflicts, [&](const std::string& path) { return (traits_at(path) & SeedTrait::kIgnored) != 0; });
-  const auto is_data = [&](const std::string& path) {
-    const auto traits = traits_at(path);
-    const bool is_ignored = (traits & (SeedTrait::kIgnored | SeedTrait::kProgram)) == SeedTrait::kIgnored;
-    return (traits & SeedTrait::kDeclaredSource) == 0 &&
-           ((traits & (SeedTrait::kDeclaredData | SeedTrait::kDatabase)) != 0 || (is_written && is_ignored));
-  };
-  for (auto* paths : {&plan.write, &plan.conflicts, &plan.set_mode}) {
-    std::ranges::copy_if(*paths, std::back_inserter(plan.changed_data), is_data);
-    std::erase_if(*paths, is_data);
-  }
-  std::ranges::sort(plan.changed_data);
-  plan.kept = std::exchange(plan.remove, {});
-}
-
 void accept_deletions(const std::set<std::string>& deleted, model::SeedPlan& plan) {
-  const auto has_below = [](const auto& paths, const std::string& folder) {
-    const auto below = paths.lower_bound(folder + "/");
-    return below != paths.end() && below->starts_with(folder + "/");
-  };
-  // A node of release 0.5 also names the folders, which go with their last file.
-  std::set<std::string> kept, removed(plan.remove.begin(), plan.remove.end());
-  for (auto path = plan.kept.rbegin(); path != plan.kept.rend(); ++path) {
-    const bool goes = !has_below(kept, *path) && (deleted.contains(*path) || has_below(removed, *path));
-    (goes ? removed : kept).insert(*path);
-    plan.changes_source |= goes;
-  }
-  plan.kept.assign(kept.begin(), kept.end());
-  plan.remove.assign(removed.begin(), removed.end());
+  const auto is_deleted = [&](const std::string& path) { return deleted.contains(path); };
+  std::ranges::copy_if(plan.kept, std::back_inserter(plan.remove), is_deleted);
+  std::ranges::sort(plan.remove);
+  plan.remove.erase(std::ranges::unique(plan.remove).begin(), plan.remove.end());
+  plan.changes_source |= std::erase_if(plan.kept, is_deleted) > 0;
 }
 
 const model::Task* task_named(const model::Job& job, const std::string& name) {

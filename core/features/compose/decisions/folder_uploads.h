@@ -14,8 +14,7 @@ enum class FolderUpload : std::uint8_t {
   source,  // the files that are not data, with a manifest
   all,     // all files and no manifest, exactly as release 0.5 has submitted them
   stored,  // nothing: the job keeps its content
-  none,    // the job gets no `attach` block
-  unsafe   // the node would merge or delete data
+  none     // the job gets no `attach` block
 };
 
 struct FolderState {
@@ -34,9 +33,6 @@ FolderUpload choose_upload(const FolderState& state);
 // Whether the registered content is known to be what the volume was last seeded with.
 bool is_seeded_with_registered(const FolderState& state);
 
-// Sorts the plan of a node of release 0.5, which merges all files, as far as the user's machine can. Every
-// removal becomes one of `kept`.
-void sort_old_plan(const model::Seed& seed, model::SeedPlan& plan);
 // Moves the files whose deletion git has recorded from `kept` to `remove`.
 void accept_deletions(const std::set<std::string>& deleted, model::SeedPlan& plan);
 

@@ -10,9 +10,7 @@ constexpr int kLookupNodesTried = 5;
 
 std::optional<Result<model::ImageLookupState>> ImageSearch::take(
     const Result<model::ImageLookupState>& answer) {
-  // A response without a node means that the remaining nodes are too old for lookups. That must not hide the
-  // error of a node that was asked before.
-  if (answer.ok() && answer->error.empty() && !(first_ && answer->node.empty())) return answer;
+  if (answer.ok() && answer->error.empty()) return answer;
   if (!first_)
     first_ = answer.ok() ? Error{Errc::rejected, "node " + answer->node_name + ": " + answer->error}
                          : answer.error();

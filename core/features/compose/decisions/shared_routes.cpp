@@ -8,7 +8,6 @@
 #include "core/features/compose/job_notes.h"
 #include "core/features/ingress/records.h"
 #include "core/health/problems.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::compose {
 namespace {
@@ -111,7 +110,7 @@ std::vector<std::string> sharing_warnings(const model::Job* registered, const mo
 
 std::vector<health::Suspicion> shared_route_problems(const model::StateView& view) {
   std::vector<health::Suspicion> out;
-  if (model::cluster_level(view) < kLevel6 || !ingress::settings_of(view).enabled) return out;
+  if (!ingress::settings_of(view).enabled) return out;
   const auto book = ingress::Book::of(view);
   for (const auto& [key, claim] : book.claims) {
     const auto job = view.job(key);

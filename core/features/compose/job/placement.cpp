@@ -8,7 +8,6 @@
 #include "core/container/grants.h"
 #include "core/features/compose/job/draft.h"
 #include "core/features/compose/job/volume_names.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -132,9 +131,6 @@ Nodes meeting_all(Nodes nodes, const Group& group, const std::string& driver) {
 // returned, since the user will paste them into a root shell.
 std::optional<container::Grants> grants_for(const NodeFacts& node, const Group& group,
                                             const std::string& driver) {
-  const auto level = node.attributes.find(model::kLevelAttribute);
-  if (level == node.attributes.end() || parse_integer<std::uint64_t>(level->second) < kLevel5.value)
-    return std::nullopt;
   container::Grants out;
   for (const auto& need : group.needs) {
     if (meets(node, need, driver)) continue;

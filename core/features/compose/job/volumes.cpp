@@ -9,7 +9,6 @@
 #include "core/features/compose/job/draft.h"
 #include "core/features/compose/job/folders.h"
 #include "core/features/compose/job/volume_names.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::compose::drafting {
 namespace {
@@ -400,16 +399,11 @@ class Mounts {
     if (!propagation.empty()) mount.add("bind_options").text("propagation", propagation);
   }
 
-  // True for a read-only mount of time zone files, unless a node has 0.4, which takes them for any host path.
+  // True for a read-only mount of time zone files.
   bool shows_time_zone(const Entry& entry, const std::string& path) const {
     const auto& bind = entry.mount["bind"];
-    const auto is_old = [](const NodeFacts& node) {
-      const auto level = node.attributes.find(model::kLevelAttribute);
-      return level == node.attributes.end() || parse_integer<std::uint64_t>(level->second) < kLevel5.value;
-    };
     return container::is_time_zone_file(path) && entry.read_only &&
-           entry.target.find(':') == std::string::npos && !is_given(bind["propagation"]) &&
-           !(draft_.facts.nodes && std::ranges::any_of(*draft_.facts.nodes, is_old));
+           entry.target.find(':') == std::string::npos && !is_given(bind["propagation"]);
   }
 
   void need_socket(const Entry& entry, const std::string& path) {

@@ -102,10 +102,11 @@ TEST_CASE("an image is looked for on several nodes, and the first failure is rep
   SECTION("a later one has it") {
     CHECK(search.take(State{.node = {"c"}}).value().value().node == NodeId{"c"});
   }
-  SECTION("the others have an earlier release") {
-    CHECK(!search.take(State{}));
-    CHECK(!search.take(State{}));
-    CHECK(search.take(State{}).value().error().detail == "node two: no such image");
+  SECTION("none has it") {
+    const State lacking{.node = {"c"}, .error = "unknown"};
+    CHECK(!search.take(lacking));
+    CHECK(!search.take(lacking));
+    CHECK(search.take(lacking).value().error().detail == "node two: no such image");
   }
   CHECK(compose::ImageSearch({}).take(State{}).value().ok());
   CHECK(!compose::ImageSearch({}).take(State{.error = "denied"}).value().ok());

@@ -5,13 +5,11 @@
 
 using core::compose::FolderState;
 using core::compose::FolderUpload;
-using core::model::SeedTrait;
 
 namespace {
 
-FolderState registered_folder(bool knows_data) {
+FolderState registered_folder() {
   FolderState state;
-  state.plan.knows_data = knows_data;
   state.revision = "one";
   return state;
 }
@@ -19,7 +17,7 @@ FolderState registered_folder(bool knows_data) {
 }  // namespace
 
 TEST_CASE("only changed source gives a folder a new content", "[compose][volume]") {
-  auto state = registered_folder(true);
+  auto state = registered_folder();
   state.plan.changed_data = {"./rows"};
   state.plan.revisions = {"one"};
   CHECK(choose_upload(state) == FolderUpload::stored);
@@ -35,7 +33,7 @@ TEST_CASE("only changed source gives a folder a new content", "[compose][volume]
 }
 
 TEST_CASE("a single file that is data is not submitted again", "[compose][volume]") {
-  auto state = registered_folder(true);
+  auto state = registered_folder();
   state.is_file = true;
   CHECK(choose_upload(state) == FolderUpload::all);
   state.plan.data = {"./app.db"};
@@ -44,19 +42,15 @@ TEST_CASE("a single file that is data is not submitted again", "[compose][volume
   CHECK(choose_upload(state) == FolderUpload::none);
 }
 
-TEST_CASE("a node of release 0.5 gets no content that costs it data", "[compose][volume]") {
-  core::model::Seed seed;
-  seed.traits = {{"./app.db", SeedTrait::kDatabase}, {"./dist", SeedTrait::kIgnored}};
-  const auto upload = [&](std::vector<std::string> write, std::vector<std::string> remove) {
-    auto state = registered_folder(false);
-    state.plan.write = std::move(write);
-    state.plan.remove = std::move(remove);
-    core::compose::sort_old_plan(seed, state.plan);
-    core::compose::accept_deletions({"./old/page"}, state.plan);
-    return choose_upload(state);
-  };
-  CHECK(upload({"./dist", "./index"}, {"./old", "./old/page"}) == FolderUpload::all);
-  CHECK(upload({"./app.db"}, {"./orders"}) == FolderUpload::stored);
-  CHECK(upload({"./app.db", "./index"}, {}) == FolderUpload::unsafe);
-  CHECK(upload({}, {"./old", "./old/orders", "./old/page"}) == FolderUpload::unsafe);
+TEST_CASE("a file that the checkout lacks goes only if git has recorded its deletion", "[compose][volume]") {
+  using Paths = std::vector<std::string>;
+  core::model::SeedPlan plan;
+  plan.remove = {"./stale"};
+  plan.kept = {"./old/orders", "./old/page"};
+  core::compose::accept_deletions({"./other"}, plan);
+  CHECK_FALSE(plan.changes_source);
+  core::compose::accept_deletions({"./old/page"}, plan);
+  CHECK(plan.changes_source);
+  CHECK(plan.remove == Paths{"./old/page", "./stale"});
+  CHECK(plan.kept == Paths{"./old/orders"});
 }

@@ -179,11 +179,3 @@ TEST_CASE("other paths, other namespaces and job files take no route", "[compose
   CHECK_FALSE(cluster.completed(site_project("third", "", "team")).ui);
   CHECK(cluster.blamed().empty());
 }
-
-TEST_CASE("a shared route is no problem while a server may not know its cause", "[compose]") {
-  ProjectCluster cluster;
-  cluster.store(model::level_record(kLevel5));
-  cluster.deploy(site_project("shop"));
-  cluster.deploy(site_project("staging"));
-  CHECK(cluster.blamed().empty());
-}

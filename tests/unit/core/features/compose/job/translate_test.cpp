@@ -409,7 +409,7 @@ TEST_CASE("an update changes only its services, and keeps orphans if it is told 
 
 TEST_CASE("a default node shows its time zone, and takes :z", "[compose][job]") {
   Shop shop;
-  shop.add_node({{"driver.docker", "1"}, {"nomad.feature_level", "5"}});
+  shop.add_node({{"driver.docker", "1"}});
   CHECK(shop.web("volumes: [/etc/localtime:/etc/localtime:ro, rows:/data:z]\nvolumes: {rows: }")
             .volumes.size() == 1);
   CHECK_THAT(shop.refusal("volumes: [/etc/localtime:/etc/localtime]"), Contains("is a path of the node"));
@@ -496,9 +496,8 @@ TEST_CASE("the mount of a parent shows the volume of an earlier mount", "[compos
 
 TEST_CASE("a refusal ends with the one command that makes a node suit the project", "[compose][job]") {
   Shop shop;
-  shop.add_node({{"driver.docker", "1"}, {model::kLevelAttribute, "5"}});
-  shop.add_node(
-      {{"driver.docker", "1"}, {model::kLevelAttribute, "5"}, {"driver.docker.allows", "cap:NET_ADMIN"}});
+  shop.add_node({{"driver.docker", "1"}});
+  shop.add_node({{"driver.docker", "1"}, {"driver.docker.allows", "cap:NET_ADMIN"}});
   shop.facts.nodes->back().name = "two";
   const std::string needs = "cap_add: [net_admin]\n    pid: host\n    ";
   CHECK_THAT(shop.refusal(needs + "\n  worker: {image: pg, volumes: [/srv:/srv], pid: host}"),
@@ -506,8 +505,6 @@ TEST_CASE("a refusal ends with the one command that makes a node suit the projec
   CHECK_THAT(shop.refusal(needs + "deploy: {placement: {constraints: [node.hostname == one]}}"),
              Catch::EndsWith("\"one\", run there as root:\n  nomad node allow cap:NET_ADMIN pid:host"));
   CHECK_THAT(shop.refusal("cap_add: ['x; reboot']"), Contains("allow_caps") && !Contains("nomad node allow"));
-  for (auto& node : *shop.facts.nodes) node.attributes[model::kLevelAttribute] = "4";
-  CHECK_THAT(shop.refusal(needs), Contains("allowed_modes") && !Contains("nomad node allow"));
 }
 
 TEST_CASE("45 services with 100 shared variables fit the limits", "[compose][job]") {
@@ -529,7 +526,7 @@ TEST_CASE("45 services with 100 shared variables fit the limits", "[compose][job
 
 TEST_CASE("the time zone takes :z, and its long form", "[compose][job]") {
   Shop shop;
-  shop.add_node({{"driver.docker", "1"}, {model::kLevelAttribute, "5"}});
+  shop.add_node({{"driver.docker", "1"}});
   const auto mounts =
       options_in(
           shop.web("volumes: ['/etc/localtime:/etc/localtime:ro,z', {type: bind, source: /etc/timezone, "
