@@ -123,15 +123,9 @@ class PortForwarder {
 
   // The port 0 makes the node check all but the connection.
   core::Status check_access() const {
-    const auto request = forwarding_request(instance_, 0);
-    const auto checked = run_remotely(call_.api, request, call_.context.ui);
+    const auto checked = run_remotely(call_.api, forwarding_request(instance_, 0), call_.context.ui);
     if (checked.ok()) return core::ok_status();
-    // An agent without the route complains of the parameters first.
-    const auto route = call_.api.get(request.path);
-    return core::within("Error forwarding to " + asked_.wanted.name,
-                        !route.ok() && route.error().code == core::Errc::not_found
-                            ? core::invalid(call_.api.address() + " needs release 0.5 to forward ports")
-                            : checked.error());
+    return core::within("Error forwarding to " + asked_.wanted.name, checked.error());
   }
 
   core::Status listen(core::forward::Ports ports) {

@@ -53,7 +53,7 @@ struct ExaminedVolume {
 };
 
 struct SimulatedLoss {
-  std::optional<core::server::Losses> losses;  // unset: the answer of an earlier release
+  core::server::Losses losses;
   std::uint64_t omitted = 0;
   template <class Visit>
   static void fields(Visit&& visit) {
@@ -71,11 +71,10 @@ class Examination {
   std::vector<Finding> run() {
     if (const auto asked = ask({}); !asked.ok()) {
       auto out = core::server::examine_machine(agent::machine_facts());
-      out.insert(out.begin(),
-                 {"agent", Verdict::failure, asked.error().detail,
-                  asked.error().code == core::Errc::unavailable
-                      ? "Start the agent, or set one up: nomad cluster init"
-                      : "The agent must be of this release, and the token must be able to read agents."});
+      out.insert(out.begin(), {"agent", Verdict::failure, asked.error().detail,
+                               asked.error().code == core::Errc::unavailable
+                                   ? "Start the agent, or set one up: nomad cluster init"
+                                   : "The token must be able to read agents."});
       return out;
     }
     ask_servers();
@@ -86,7 +85,7 @@ class Examination {
       unknown("backup", "the backups", backup.error());
     if (auto problems = read_problems(api_); problems.ok())
       facts_.problems = std::move(*problems);
-    else if (problems.error().code != core::Errc::not_found)
+    else
       unknown("problems", "the list of problems", problems.error());
     facts_.now = call_.context.now();
     for (auto& finding : core::server::examine_cluster(facts_)) findings_.push_back(std::move(finding));
@@ -112,11 +111,7 @@ class Examination {
   void ask_once(const std::string& name, const char* parameter, const std::string& id) {
     if (std::ranges::any_of(facts_.agents, [&](const auto& agent) { return agent.facts.name == name; }))
       return;
-    const auto asked = ask({{parameter, id}});
-    if (asked.ok()) return;
-    if (asked.error().code != core::Errc::not_found) return unknown("agent", name, asked.error());
-    findings_.push_back({"releases", Verdict::warning, name + " runs an earlier release",
-                         "Finish the upgrade, servers first."});
+    if (const auto asked = ask({{parameter, id}}); !asked.ok()) unknown("agent", name, asked.error());
   }
 
   void unknown(const char* check, const std::string& what, const core::Error& error) {
@@ -196,15 +191,14 @@ class Examination {
       const auto answer = decoded<SimulatedLoss>(
           api_.put("/v1/operator/simulate", R"({"RemoveNodes":[)" + core::to_json(node.id) + "]}"));
       if (!answer.ok()) return unknown(kLossCheck, "the loss of " + node.name, answer.error());
-      if (!answer->losses) return add_loss({.text = "not checked: a server runs an earlier release"});
       const auto before = losses_.size();
-      add_losses(node, *answer->losses);
+      add_losses(node, answer->losses);
       if (answer->omitted > 0)
         add_loss({LossFinding::Kind::unknown, node.name,
                   "jobs or volumes that the token may not read are affected"});
-      if (losses_.size() == before && answer->losses->volumes.empty())
+      if (losses_.size() == before && answer->losses.volumes.empty())
         add_loss({LossFinding::Kind::harmless, node.name, "no service stops, and no host volume is lost"});
-      for (const auto& job : answer->losses->jobs) warn_of_surprises(node, job);
+      for (const auto& job : answer->losses.jobs) warn_of_surprises(node, job);
     }
   }
 

@@ -9,7 +9,7 @@
 
 namespace cli {
 
-// Nothing if the agent does not say: it is of an earlier release, or the token may not read the job.
+// Nothing if the agent does not say, as when the token may not read the job.
 std::optional<core::health::Verdict> health_of(const Api& api, const core::model::JobKey& job);
 
 // "degraded (2 of 3) for 4m2s: check "alive" of service web fails"

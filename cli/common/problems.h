@@ -8,7 +8,6 @@
 namespace cli {
 
 // Those of all namespaces that the token may read, the worst first.
-// Errc::not_found: the agent is of an earlier release.
 inline core::Result<std::vector<core::health::Problem>> read_problems(Api api, const std::string& ns = "*") {
   api.use_namespace(ns);
   TRY(const auto reply, api.get("/v1/problems"));

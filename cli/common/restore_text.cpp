@@ -45,8 +45,6 @@ std::string restore_plan_text(const core::server::RestorePlan& plan) {
                       "waits for all nodes to write to volume ") +
       std::format("Allocations that keep running: {}\n", plan.unchanged);
   for (const auto& warning : disk_warnings(plan)) text += "\n" + warning + "\n";
-  if (std::ranges::any_of(plan.stop, [](const auto& line) { return !line.keeps_disk; }))
-    text += "\nNodes of release 0.3 delete the directories of the allocations to stop, also sticky disks.\n";
   if (!plan.unknown.empty())
     text += std::format(
         "\nIt is not known what runs now on these nodes: {}.\nAn allocation above that still runs there "

@@ -15,7 +15,7 @@ std::string kind_of(const JobStub& job) {
   return job.type + (job.periodic ? "/periodic" : job.parameterized ? "/parameterized" : "");
 }
 
-// Empty if the agent is of an earlier release.
+// Empty if the request fails.
 HealthOfJobs health_of_jobs(const Call& call) {
   HealthOfJobs out;
   const auto all =

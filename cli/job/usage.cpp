@@ -33,17 +33,6 @@ core::Result<Api::Parameters> usage_parameters(const Call& call) {
   return Api::Parameters{{"since", std::move(since)}};
 }
 
-core::Result<Reply> ask_for_usage(const Call& call, const std::string& path, Api::Parameters parameters) {
-  auto reply = call.get("Error reading usage", path, std::move(parameters));
-  if (reply.ok() || reply.error().code == core::Errc::unavailable) return reply;
-  // An earlier release takes "/usage" for the end of a job's id. A malformed `since` keeps the nodes from
-  // being asked.
-  const auto probe = call.api.get("/v1/usage", {{"since", "-"}});
-  if (probe.ok() || probe.error().code != core::Errc::not_found) return reply;
-  return core::Error{core::Errc::unsupported,
-                     "Error reading usage: the agent does not know this request; it needs release 0.4"};
-}
-
 std::string whole(double figure) { return std::format("{:.0f}", figure); }
 std::string throttling_of(const Use& use) { return std::format("{:.0f}%", 100 * use.throttled_share()); }
 std::string share_of(double part, std::int64_t all) {
@@ -132,8 +121,9 @@ core::Result<int> job_usage(Call& call) {
   // The nodes still know a job that the servers have forgotten.
   const auto id = call.resolve("Error reading usage", kJobs);
   if (!id.ok() && id.error().code != core::Errc::not_found) return id.error();
-  const auto reply = ask_for_usage(call, "/v1/job/" + path_id(id.ok() ? *id : call.word(0)) + "/usage",
-                                   std::move(parameters));
+  const auto reply =
+      call.get("Error reading usage", "/v1/job/" + path_id(id.ok() ? *id : call.word(0)) + "/usage",
+               std::move(parameters));
   if (!reply.ok()) return id.ok() || reply.error().code != core::Errc::not_found ? reply.error() : id.error();
   TRY(const auto report, call.shown<core::usage::Report>("Error reading usage", reply->body.root()));
   if (call.as_data()) {
@@ -202,7 +192,7 @@ void show_top(const Call& call, core::usage::Report report) {
 core::Result<int> top(Call& call) {
   TRY(auto parameters, usage_parameters(call));
   if (!call.api.names_namespace()) call.api.use_namespace("*");
-  TRY(const auto reply, ask_for_usage(call, "/v1/usage", std::move(parameters)));
+  TRY(const auto reply, call.get("Error reading usage", "/v1/usage", std::move(parameters)));
   TRY(const auto report, call.shown<core::usage::Report>("Error reading usage", reply.body.root()));
   if (call.as_data())
     TRY(call.show_data(reply.body.root()));

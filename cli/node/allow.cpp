@@ -25,8 +25,7 @@ core::Result<LocalAgent> find_local_client(const Call& call) {
   if (found.ok() || found.error().code != core::Errc::not_found) return found;
   return core::Error{
       core::Errc::not_found,
-      "Found no running client of release 0.5 or later. Run this on the node, as its agent's user: "
-      "usually with sudo."};
+      "Found no running client. Run this on the node, as its agent's user: usually with sudo."};
 }
 
 core::container::Grants stored_grants(const LocalAgent& client) {

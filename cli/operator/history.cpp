@@ -24,12 +24,6 @@ std::string time_of(const Call& call, const HistoryEntry& one) {
   return call.has("verbose") ? core::format_rfc3339(one.time.at) : local_time(one.time.at);
 }
 
-// Release 0.3 redirects to the route that needs an object.
-bool lacks_cluster_history(const Call& call) {
-  const auto response = call.api.raw(net::http::Method::get, "/v1/history/changes", "", {});
-  return response.ok() && response->status == 301;
-}
-
 core::Result<int> show_history_entries(Call& call) {
   Api::Parameters parameters;
   if (call.has("since")) {
@@ -38,13 +32,9 @@ core::Result<int> show_history_entries(Call& call) {
   }
   const bool whole = call.words.empty();
   parameters.emplace_back("per_page", std::to_string(call.number("per-page", whole ? 100 : 1000)));
-  auto answer = call.get(kHistoryFailing, "/v1/history/changes" + (whole ? "" : "/" + path_id(call.word(0))),
-                         parameters);
-  if (!answer.ok() && whole && answer.error().code == core::Errc::rejected && lacks_cluster_history(call))
-    return core::Error{core::Errc::unsupported,
-                       "This agent is of an earlier release, and has no history of the whole cluster. Name a "
-                       "job, a node or a variable."};
-  TRY(const auto reply, std::move(answer));
+  TRY(const auto reply,
+      call.get(kHistoryFailing, "/v1/history/changes" + (whole ? "" : "/" + path_id(call.word(0))),
+               parameters));
   if (call.as_data()) return call.show_data(reply.body.root());
   TRY(const auto page, call.shown<HistoryPage>(kHistoryFailing, reply.body.root()));
   if (page.changes.empty() && call.has("since")) return call.say("Nothing has happened since."), 0;

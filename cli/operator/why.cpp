@@ -163,14 +163,9 @@ core::Result<int> show_all(Call& call) {
   if (call.given("at"))
     return call.misused("-at needs an object. `nomad history` lists the alerts of the past");
   if (!call.given("namespace")) call.api.use_namespace("*");
-  const auto reply = call.get(kFailing, "/v1/problems");
-  if (!reply.ok() && reply.error().code == core::Errc::not_found)
-    return core::Error{
-        core::Errc::unsupported,
-        "This agent is of an earlier release, and has no list of problems. Name a job or an allocation."};
-  if (!reply.ok()) return reply.error();
-  if (call.as_data()) return call.show_data(reply->body.root());
-  TRY(const auto problems, call.shown<std::vector<Problem>>(kFailing, reply->body.root()));
+  TRY(const auto reply, call.get(kFailing, "/v1/problems"));
+  if (call.as_data()) return call.show_data(reply.body.root());
+  TRY(const auto problems, call.shown<std::vector<Problem>>(kFailing, reply.body.root()));
   if (problems.empty()) call.say("No problems.");
   LastLines logs(call.api);
   std::size_t followed = 0;

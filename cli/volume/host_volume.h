@@ -20,7 +20,7 @@ struct ShownStandby {
   core::model::StandbyPolicy policy = {};
   core::json::Raw last_failover = {};
   std::string state = {};
-  bool has_copy = false;  // also while its node is down; servers of 0.5 do not say
+  bool has_copy = false;  // also while its node is down
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Description", &ShownStandby::description);

@@ -24,8 +24,7 @@ core::Status check_build_programs() {
 core::Status allow_builds(const Call& call, const std::string& state_dir, bool given) {
   const auto agent = find_local_agent(core::git::kBuildsFolder, state_dir);
   if (!agent.ok() && agent.error().code == core::Errc::not_found)
-    return core::Error{core::Errc::not_found,
-                       "Found no running client of release 0.6 or later. Run this on the node, with sudo."};
+    return core::Error{core::Errc::not_found, "Found no running client. Run this on the node, with sudo."};
   if (!agent.ok()) return agent.error();
   const auto file = agent->folder / core::git::kBuildsAllowedFile;
   std::error_code failed;
