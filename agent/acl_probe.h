@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // How a client learns whether its cluster enforces ACLs: it sends a query that servers with ACLs refuse to
-// nodes, as those of earlier releases do too.
+// nodes.
 //
 // The answer is kept in a file, so that a client which restarts while no server can be reached does not open
 // its tasks to everybody. While servers do not answer, the last answer holds.

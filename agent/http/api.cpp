@@ -6,7 +6,6 @@
 #include <memory>
 
 #include "agent/http/blocking.h"
-#include "agent/http/compat/command_level.h"
 #include "agent/http/other_node.h"
 #include "agent/http/streams.h"
 #include "core/base/text/integer.h"
@@ -287,7 +286,6 @@ Response Call::with_extra_headers(Response response) const {
 // pieces must arrive at once.
 void Call::send(Response response) const {
   response = with_extra_headers(std::move(response));
-  fit_to_command(*request_, response);
   if (response.body.size() < kCompressedLeast ||
       !net::http::accepts_gzip(request_->headers.find("Accept-Encoding").value_or("")))
     return responder_.send(std::move(response));

@@ -6,7 +6,6 @@
 
 #include "agent/gateway_history.h"
 #include "agent/gateway_log.h"
-#include "agent/http/compat/command_level.h"
 #include "core/base/limits.h"
 #include "core/base/text/integer.h"
 
@@ -72,13 +71,9 @@ core::Result<History::View> view_of(const Call& call) {
   if (call.api().history == nullptr)
     return core::Error{core::Errc::unsupported, "this agent is not a server: it has no history"};
   TRY(const auto at, moment_in(call.request(), "at"));
-  auto sight = sight_of(call.asker());
-  // Release 0.4 knows no entries of volumes. Hidden here, they do not use up its pages.
-  if (command_level(call.request()) == core::kLevel4)
-    sight.volumes_in = [](std::string_view) { return false; };
   return History::View{.at = at.value_or(Moment{}),
                        .stale = call.request().query.get("stale").value_or("false") != "false",
-                       .sight = std::move(sight)};
+                       .sight = sight_of(call.asker())};
 }
 
 History::Done answering(const Call& call) {

@@ -18,7 +18,7 @@ using core::Errc;
 using core::Error;
 using core::server::ObjectKind;
 
-// The name is from the time when only exec was passed on; agents of that time know it.
+// On every request that is passed on, despite its name.
 constexpr std::string_view kPassedFor = "X-Nomad-Exec-For";
 
 struct PlacedOn {
@@ -80,13 +80,9 @@ void find_agent_on(const Call& call, const std::string& node, const std::string&
 }
 
 core::acl::Credential credential_for_node(const Call& call) {
-  const auto& self = call.api().self;
-  const auto& who = call.asker().identity;
-  return core::acl::credential_for(
-      {.token = call.asker().token,
-       .checked = who != nullptr,
-       .on_server = self.server,
-       .servers_prove = self.level ? self.level() >= core::kLevel4 : who != nullptr && who->servers_prove});
+  return core::acl::credential_for({.token = call.asker().token,
+                                    .checked = call.asker().identity != nullptr,
+                                    .on_server = call.api().self.server});
 }
 
 // Headers that belong to one connection; the next one has its own.
@@ -220,10 +216,6 @@ ToNode for_other_agent(const Call& call, const OtherAgent& agent, std::string ta
       core::acl::scope_of(agent.node, net::http::to_string(out.method), out.target, out.body));
   if (proof) out.headers.set("X-Nomad-Token", *proof);
   return {std::move(out), proof};
-}
-
-bool hands_over_token(const Call& call) {
-  return call.asker().identity != nullptr && credential_for_node(call) == core::acl::Credential::unchanged;
 }
 
 bool left_to_server(const Call& call) {

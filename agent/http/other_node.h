@@ -36,9 +36,6 @@ struct ToNode {
 // The call's request as it goes to that agent, which does not pass it on again. Its method, target and body
 // must not be changed.
 ToNode for_other_agent(const Call& call, const OtherAgent& agent, std::string target);
-// Whether a node that is asked gets the caller's token itself, as below kLevel4. Then a request must not go
-// to nodes that the caller has not meant.
-bool hands_over_token(const Call& call);
 // A client leaves a request for another node to a server, which can make a proof. True: it was forwarded.
 bool left_to_server(const Call& call);
 // If `who` was found by a proof: Errc::denied unless that was made for this very request to this node.

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "agent/http/command_level.h"
 #include "agent/http/computations.h"
 #include "agent/http/history.h"
 #include "agent/http/node/exec_handshake.h"
@@ -191,6 +192,7 @@ bool needs_current_acl(const Call& call, const Route& route) {
 }
 
 void answer(const Call& call, const Route& route) {
+  if (const auto level = command_level(call.request()); !level.ok()) return call.fail(level.error());
   const auto& api = call.api();
   const bool direct = call.request().passed == net::http::Passed::no;
   // Any agent can parse a job, but only the region that the request names knows its token.

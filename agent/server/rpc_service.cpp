@@ -22,7 +22,6 @@
 #include "core/server/rpc/data_source.h"
 #include "core/server/rpc/job_sender.h"
 #include "core/server/rpc/methods.h"
-#include "core/server/rpc/older_node.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
 #include "net/uv/address.h"
@@ -172,7 +171,7 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
     auto json = shown_of(asked, answer->json.get());
     if (!json.ok()) return done(json.error());
     cs::QueryReply reply{.found = answer->json != nullptr,
-                         .json = cs::known_to_sender(*driver_.view(), asked, std::move(*json)),
+                         .json = std::move(*json),
                          .index = answer->index,
                          .known_leader = answer->known_leader,
                          .last_contact = answer->last_contact,

@@ -98,7 +98,6 @@ IdentityPtr identify(const Report& report) {
   out->expires = report.expires;
   out->roles = report.roles;
   out->proof = report.proof;
-  out->servers_prove = report.servers_prove;
   if (report.task) out->rights = Rights::of_task(*report.task);
   if (report.manages) out->rights = Rights::management();
   bool all_parsed = true;

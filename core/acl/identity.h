@@ -24,7 +24,7 @@ struct Report {
   std::optional<model::Workload> task = {};  // that the token was signed for
   std::vector<std::string> roles = {};       // their ids
   std::optional<ProofScope> proof = {};      // a proof was shown in the token's place
-  bool servers_prove = false;                // see Forwarded; only in answers to clients
+  bool servers_prove = false;                // without it, a client of release 0.6 gives tokens to nodes
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("AccessorID", &Report::accessor);
@@ -47,7 +47,6 @@ struct Identity {
   Rights rights;
   std::string stamp;                     // changes whenever the token's report does, and with it its rights
   std::optional<ProofScope> proof = {};  // as in the Report: the rights hold for that request only
-  bool servers_prove = false;
   bool expired(WallTime now) const { return expires.at.set() && expires.at <= now; }
 };
 using IdentityPtr = std::shared_ptr<const Identity>;

@@ -87,8 +87,7 @@ class PolicyReader {
   static void read_operator(BodyReader& in, OperatorRule& rule) {
     in.attribute("policy", rule.policy);
     in.attribute("capabilities", rule.capabilities);
-    rule.lists_capabilities = !rule.capabilities.empty();
-    if (!rule.policy.empty() || !rule.lists_capabilities) check(in, "operator policy", rule.policy, kLevels);
+    if (!rule.policy.empty() || rule.capabilities.empty()) check(in, "operator policy", rule.policy, kLevels);
     constexpr auto kKnown = words(OperatorAct{});
     for (const auto& word : rule.capabilities) check(in, "operator capability", word, kKnown);
     if (rule.policy == "deny") add_words(rule.capabilities, std::to_array<std::string_view>({"deny"}));

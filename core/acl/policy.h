@@ -174,9 +174,8 @@ constexpr std::array<std::string_view, 6> words(OperatorAct) {
   return {"deny", "snapshot-save", "license-read", "keyring-read", "keyring-rotate", "keyring-delete"};
 }
 struct OperatorRule {
-  std::string policy;               // may be empty
-  Words capabilities;               // includes those that `policy` stands for
-  bool lists_capabilities = false;  // in its text, which releases before kLevel3 cannot parse
+  std::string policy;  // may be empty
+  Words capabilities;  // includes those that `policy` stands for
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Policy", &OperatorRule::policy);

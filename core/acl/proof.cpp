@@ -42,7 +42,6 @@ Credential credential_for(const Forwarded& request) {
   if (token.empty() || issuer_of(token)) return Credential::none;
   if (!request.checked)
     return is_uuid(token) || token.find('.') != token.npos ? Credential::none : Credential::unchanged;
-  if (!request.servers_prove) return Credential::unchanged;
   return request.on_server ? Credential::proof : Credential::by_server;
 }
 

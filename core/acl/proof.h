@@ -5,7 +5,7 @@
 //
 // A proof is a random number and the id of the server that made it. That server remembers the token and the
 // scope until the request is over, so a proof needs no key and no clock. It contains dots like a workload
-// identity, so nodes of earlier releases also ask the servers about it.
+// identity, so a node asks the servers about it.
 #pragma once
 
 #include <optional>
@@ -48,11 +48,9 @@ enum class Credential {
 };
 struct Forwarded {
   std::string_view token;
-  bool checked = false;        // the token was looked up: ACLs are enforced, and the route is not public
-  bool on_server = false;      // the agent that forwards
-  bool servers_prove = false;  // all servers know proofs, so the node may ask any of them
+  bool checked = false;    // the token was looked up: ACLs are enforced, and the route is not public
+  bool on_server = false;  // the agent that forwards
 };
-// It does not depend on the node's release, about which a node could lie.
 Credential credential_for(const Forwarded& request);
 
 }  // namespace core::acl

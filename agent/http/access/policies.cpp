@@ -5,7 +5,6 @@
 #include "agent/http/access/acl_answers.h"
 #include "agent/http/request_body.h"
 #include "core/acl/policy.h"
-#include "core/model/settings/cluster_level.h"
 #include "net/secure/keys.h"
 
 namespace agent::http {
@@ -24,12 +23,6 @@ std::string with_rules(const std::string& policy) {
   return with_member(
       policy, "RulesJSON",
       rules.ok() ? with_member(core::to_json(*rules), "Raw", core::to_json(read->rules)) : "null");
-}
-
-// The cluster's feature level is stored from kLevel3 on.
-bool all_servers_parse_operator_capabilities(const Call& call) {
-  const auto facts = call.gateway().names(core::model::kLevelRecord.kind);
-  return std::find(facts.begin(), facts.end(), core::model::kLevelRecord.name) != facts.end();
 }
 
 bool has_role(const Asker& asker, std::string_view id) {
@@ -61,11 +54,6 @@ core::Status set_policy(const Call& call) {
   if (policy.name != call.id()) return core::invalid("ACL policy name does not match request path");
   const auto rules = core::acl::parse_policy(policy.rules);
   if (!rules.ok()) return core::invalid("policy 0 invalid: " + rules.error().detail);
-  if (rules->operators && rules->operators->lists_capabilities &&
-      !all_servers_parse_operator_capabilities(call))
-    return core::invalid(
-        "policy 0 invalid: servers of the previous release cannot read capabilities in "
-        "an operator block; upgrade all servers first");
   call.change({.only_if = {}, .records = {core::model::to_record(std::move(policy))}, .removed = {}});
   return core::ok_status();
 }

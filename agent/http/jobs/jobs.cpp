@@ -9,7 +9,6 @@
 #include "agent/http/jobs/registration.h"
 #include "agent/http/request_body.h"
 #include "agent/http/routes.h"
-#include "core/base/feature_level.h"
 #include "core/base/json_members.h"
 #include "core/base/text/integer.h"
 #include "core/model/job/job.h"
@@ -283,10 +282,6 @@ core::Status register_job(const Call& call) {
     call.pass_on(command.job.region);
     return core::ok_status();
   }
-  // A leader of an earlier release would start it.
-  if (command.stopped && (!self.level || self.level() < core::kLevel3))
-    return core::Error{Errc::rejected, "the field Stopped needs release " + core::release_of(core::kLevel3) +
-                                           " on all servers"};
   if (const auto faults = driver_faults(command.job); !faults.empty())
     return core::Error{Errc::rejected, core::model::multi_error(faults)};
   const auto ns = command.job.ns;

@@ -1,29 +1,16 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/jobs/older_command.h"
 
-#include "core/base/text/integer.h"
+#include "agent/http/command_level.h"
 #include "core/model/log/stripped_job.h"
 
 namespace agent::http {
-namespace {
-
-// Up to release 0.4 our command does not name itself. Hardly any other client leaves out User-Agent.
-bool is_unnamed_command(const Call& call) {
-  const auto& request = call.request();
-  return !request.headers.find("User-Agent") && request.headers.find("Accept") == "application/json" &&
-         request.path == "/v1/jobs" && request.body.find(R"("VaultNamespace":""})") != std::string::npos;
-}
-
-}  // namespace
 
 void unless_stripped(const Call& call, const core::server::RegisterJob& command, std::function<void()> then) {
-  core::model::JobSender sender{.enforces_index = command.enforce_index};
-  if (const auto announced = call.request().headers.find(core::model::kLevelHeader)) {
-    const auto level = core::parse_integer<std::uint64_t>(*announced);
-    if (!level) return call.fail(400, std::string(core::model::kLevelHeader) + " must be a whole number");
-    sender.level = core::FeatureLevel{*level};
-  }
-  if (sender.level ? *sender.level >= core::kOwnLevel : !is_unnamed_command(call)) return then();
+  const auto level = command_level(call.request());
+  if (!level.ok()) return call.fail(level.error());
+  if (!*level || **level >= core::kOwnLevel) return then();
+  const core::model::JobSender sender{.level = *level};
   call.gateway().query({.request = cs::GetJob{command.job.id.text}, .ns = command.job.ns},
                        [call, sender, sent = command.job,
                         then = std::move(then)](const core::Result<cs::QueryAnswer>& answer) {

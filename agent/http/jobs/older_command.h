@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Keeps a command of an earlier release from stripping a job: see core/model/log/stripped_job.h.
+// Keeps a command of the last release from stripping a job: see core/model/log/stripped_job.h.
 #pragma once
 
 #include <functional>

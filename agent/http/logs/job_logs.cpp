@@ -76,7 +76,7 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         call_.fail(nodes.error());
         return close();
       }
-      if (request_.kept == LogRequest::Kept::without || request_.from_index > 0 || hands_over_token(call_))
+      if (request_.kept == LogRequest::Kept::without || request_.from_index > 0)
         return open_first(*nodes, {});
       list_nodes(true, [this, own = *nodes](const core::Result<std::optional<Nodes>>& others) {
         open_first(own, others.ok() ? others->value_or(Nodes{}) : Nodes{});
@@ -185,8 +185,6 @@ class JobLogs : public std::enable_shared_from_this<JobLogs> {
         [this, i](const core::Result<Response>& answer) {
           feeds_[i].call = 0;
           if (!answer.ok()) return end(i, answer.error().detail);
-          if (feeds_[i].other && answer->status / 100 == 4) return end(i, "");  // its release keeps no logs
-          if (answer->status == 404) return end(i, "the node runs a release without job logs");
           end(i, answer->status != 200
                      ? "status " + std::to_string(answer->status) + ": " + answer->body.text().substr(0, 200)
                      : "");

@@ -116,7 +116,7 @@ class NodeLogs final : public FileSource {
           std::ranges::any_of(one->streams, [&](const auto& stream) { return is_wanted(stream); }))
         wanted.push_back(one.get());
     }
-    // Servers of release 0.3 pass on only what names an allocation.
+    // Servers pass on only what names an allocation.
     const auto say = [&](std::string text) {
       notices_ +=
           encode_line({.alloc = wanted.front()->alloc, .text = std::move(text), .event = logs::kGone});

@@ -161,7 +161,7 @@ struct RemoteJob {
 };
 struct RemoteAlloc {
   std::string ns = "default", group;
-  std::optional<RemoteJob> job;
+  RemoteJob job;
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Namespace", &RemoteAlloc::ns);
@@ -170,10 +170,8 @@ struct RemoteAlloc {
   }
 };
 
-// Servers of earlier releases do not tell a client the drivers. Then they are left to the task's own node.
 ExecTarget target_in(const RemoteAlloc& alloc, std::string_view task) {
-  if (!alloc.job) return {.ns = alloc.ns, .sees_node = false};
-  const auto& groups = alloc.job->groups;
+  const auto& groups = alloc.job.groups;
   const auto group =
       std::find_if(groups.begin(), groups.end(), [&](const auto& one) { return one.name == alloc.group; });
   return {.ns = alloc.ns, .sees_node = sees_node(group == groups.end() ? nullptr : &*group, task)};
@@ -197,11 +195,6 @@ void connect(const Call& call, const OtherAgent& agent, const Entitled& entitled
       streams.loop, agent.address, std::move(passed.request), net::http::Switching::Options{},
       [call, &streams, key, entitled, proof = passed.proof](core::Result<net::http::Switched> there) {
         streams.drop(key);
-        // A node that has the route accepts the WebSocket, even to refuse the request.
-        if (!there.ok() && forwarded_port(call) &&
-            (there.error().code == core::Errc::not_found || there.error().code == core::Errc::rejected))
-          return refuse(
-              call, {400, "the node needs release 0.5 to forward ports; it says: " + there.error().detail});
         if (!there.ok()) return refuse(call, {500, "No path to node: " + there.error().detail});
         carry(call, std::move(*there), entitled, proof);
       });
@@ -216,7 +209,7 @@ void pass_there(const Call& call, const std::string& alloc, const Entitled& enti
   });
 }
 
-// Checks all rights here: an agent of an earlier release checks none unless its own configuration has ACLs.
+// Checks the rights here too, and ends the connection when the token loses them.
 void run_there(const Call& call, const std::string& alloc) {
   if (call.asker().identity == nullptr) return pass_there(call, alloc, {});
   core::server::Query query{.request = cs::GetAlloc{alloc}, .ns = "*"};
@@ -227,7 +220,7 @@ void run_there(const Call& call, const std::string& alloc) {
         const auto found = core::from_json<RemoteAlloc>(*answer->json, {.bytes = answer->json->size()});
         if (!found.ok()) return refuse(call, {500, found.error().detail});
         auto target = target_in(*found, call.request().query.get("task").value_or(""));
-        // A node that can forward ports also checks rights, and only it knows the task's network.
+        // Only the node knows the task's network.
         if (forwarded_port(call)) target.sees_node = false;
         const auto entitled = entitled_to(call, std::move(target));
         entitled(call.asker()) ? pass_there(call, alloc, entitled) : refuse(call, {403, exec_denied(call)});

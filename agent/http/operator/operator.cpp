@@ -79,7 +79,6 @@ core::Status restore_snapshot(const Call& call) {
   return core::ok_status();
 }
 
-// Not a parameter of the restore: a server of an earlier release would ignore it, and restore.
 void plan_snapshot_restore(const Call& call) { send_snapshot(call, {.plan = true, .without_keys = false}); }
 
 }  // namespace agent::http

@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "agent/http/command_level.h"
+
 namespace agent::http {
 namespace {
 
@@ -59,7 +61,7 @@ class ObjectReads : public std::enable_shared_from_this<ObjectReads> {
   };
 
   bool is_plain(const Request& request) const {
-    if (!api_.self.server || api_.may_miss_acl()) return false;
+    if (!api_.self.server || api_.may_miss_acl() || !command_level(request).ok()) return false;
     const auto id = request.rest();
     if (object_.has_uuid ? !core::is_uuid(id) : id.empty() || id.find('/') != id.npos) return false;
     // A parameter with a wrong escape is not among those below, and has to be refused.

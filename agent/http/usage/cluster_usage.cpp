@@ -33,7 +33,6 @@ struct UsageSource {
 
 core::Result<usage::Report> report_in(const core::Result<Response>& answer, const usage::Report& range) {
   if (!answer.ok()) return answer.error();
-  if (answer->status == 404) return core::invalid("it runs a release before 0.4, which keeps no usage");
   if (answer->status != 200)
     return core::invalid("status " + std::to_string(answer->status) + ": " +
                          answer->body.text().substr(0, 200));
@@ -79,8 +78,7 @@ class UsageRound {
   void list_nodes() {
     query(cs::ListNodeUsage{}, [this](const std::string* json) {
       auto nodes = core::from_json<std::vector<UsageSource>>(*json, {.bytes = json->size()}).value();
-      const bool all = job_.empty() || all_nodes_ ||
-                       (nodes.size() <= core::limits::kUsageNodesMax && !hands_over_token(call_));
+      const bool all = job_.empty() || all_nodes_ || nodes.size() <= core::limits::kUsageNodesMax;
       for (auto& node : nodes) {
         node.ran_job = job_nodes_.contains(node.id);
         if (!node.ran_job && !all)
@@ -197,10 +195,6 @@ core::Status begin_usage_round(const Call& call, std::string job) {
   TRY(const auto range, usage_range(call));
   TRY(const bool all_nodes, bool_parameter(call.request(), "all_nodes", false));
   TRY(const bool only_routes, bool_parameter(call.request(), "only_routes", false));
-  if (job.empty() && hands_over_token(call))
-    return core::invalid(
-        "the usage of the cluster can be read once all servers run release 0.4: before that, each node "
-        "would get your token");
   if (call.api().streams.crowded())
     return core::Error{core::Errc::busy,
                        "this agent has reached its limit of open streaming connections; try again later"};

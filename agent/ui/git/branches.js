@@ -14,7 +14,7 @@ export const kGitNamespace = 'nomad-git';
 // No event tells of repositories.
 export const kGitEvery = 2000;
 
-// Older servers answer 404, and a token may be refused. Then there is no data, and the pages say nothing.
+// A token may be refused. Then there is no data, and the pages say nothing.
 export const liveRepositories = () => new Live({reports: '/v1/git/repositories'}, {every: kGitEvery});
 
 export const reportAddress = (name) => address`/v1/git/repository/${name}`;

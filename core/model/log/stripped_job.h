@@ -17,7 +17,7 @@ inline constexpr const char* kLevelHeader = "X-Nomad-Feature-Level";
 
 // The command or client agent of ours that has encoded a job.
 struct JobSender {
-  std::optional<FeatureLevel> level = {};  // announced from kLevel5 on
+  std::optional<FeatureLevel> level = {};  // unset: not one of ours, and it may remove any member
   bool enforces_index = false, scales = false;
 };
 

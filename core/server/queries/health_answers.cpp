@@ -2,7 +2,6 @@
 // The health of jobs, and the nodes that may have their logs.
 #include <set>
 
-#include "core/api/older_words.h"
 #include "core/base/json_members.h"
 #include "core/filter/filter.h"
 #include "core/health/leads.h"
@@ -36,8 +35,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems
   w.begin_array();
   for (const auto& problem : health::listed_problems(view)) encode(w, problem);
   w.end_array();
-  auto known = api::with_known_words("/v1/problems", request.level, w.view());
-  return answer_at(view, known ? std::move(*known) : w.take());
+  return answer_at(view, w.take());
 }
 
 // Stored verdicts lag by a second and may contradict a read of one job, so only long lists use them.

@@ -25,19 +25,15 @@ TEST_CASE("a proof is valid for one request to one node", "[acl][proof]") {
     CHECK_FALSE(check_proof(proven, other, false).ok());
 }
 
-TEST_CASE("a node gets a token only while some server knows no proofs", "[acl][proof]") {
+TEST_CASE("a node never gets a token", "[acl][proof]") {
   const auto token = GENERATE("6f1c2c1e-8a55-4d0b-9d55-0d6f6a1c2b3e", "eyJ.eyJ.c2ln");
-  CHECK(credential_for({.token = token, .checked = true, .on_server = true, .servers_prove = true}) ==
-        Credential::proof);
-  CHECK(credential_for({.token = token, .checked = true, .servers_prove = true}) == Credential::by_server);
-  CHECK(credential_for({.token = token, .checked = true, .on_server = true}) == Credential::unchanged);
-  CHECK(credential_for({.token = token, .on_server = true, .servers_prove = true}) == Credential::none);
+  CHECK(credential_for({.token = token, .checked = true, .on_server = true}) == Credential::proof);
+  CHECK(credential_for({.token = token, .checked = true}) == Credential::by_server);
+  CHECK(credential_for({.token = token, .on_server = true}) == Credential::none);
 }
 
 TEST_CASE("a proof is not passed on, the ticket for an allocation's data is", "[acl][proof]") {
   const auto proof = proof_text("1234", ServerId{"a"});
-  CHECK(credential_for({.token = proof, .checked = true, .on_server = true, .servers_prove = true}) ==
-        Credential::none);
-  CHECK(credential_for({.token = "0123abcd", .on_server = true, .servers_prove = true}) ==
-        Credential::unchanged);
+  CHECK(credential_for({.token = proof, .checked = true, .on_server = true}) == Credential::none);
+  CHECK(credential_for({.token = "0123abcd", .on_server = true}) == Credential::unchanged);
 }
