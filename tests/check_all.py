@@ -61,7 +61,6 @@ def sanitized_steps() -> list[Step]:
             *((suite if part == 'core' else make)(f'sanitized-unit-{part}', SANITIZED, 'unit', f'ONLY={part}') for part in parts),
             *(make(f'sanitized-scenarios-{number}', SANITIZED, 'scenarios', f'SHARD={number}/{SCENARIO_SHARDS}')
               for number in range(1, SCENARIO_SHARDS + 1)),
-            make('sanitized-release-0.3', SANITIZED, 'scenarios-0.3'),
             make('fuzz', SANITIZED, 'fuzz', 'FUZZ_SECONDS=20')]
 
 
@@ -79,7 +78,6 @@ def all_steps() -> list[Step]:
     return [
         make('build', 'all'), make('build-released', 'released'), make('build-tests', 'test-programs'),
         make('build-test-all', 'test-all-programs'), make('lint', 'lint'), Step('ci', ['.ci/run'], periods=3),
-        make('build-release-0.3', 'released-0.3'), make('release-0.3', 'test-0.3'),
         suite('real', 'test-real'), suite('soak', 'soak'),
         *(make(f'guest-{part}', 'guest-test', f'ONLY={part}') for part in ('package', 'signals', 'standby', 'maintenance', 'upgrade')),
         suite('guest-network', 'guest-test', 'ONLY=network'),

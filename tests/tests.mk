@@ -94,17 +94,11 @@ endef
 $(eval $(call integration_program,))
 $(foreach folder,$(sort jobs $(ONLY)),$(eval $(call integration_program,$(folder))))
 
-# The tests upgrade from the last release. Some need 0.4 or 0.3, for which the
-# product has paths of its own. Only `make test-0.3` runs those that need 0.3.
-RELEASED := build/nomad-ace2b1f1
-RELEASE_04 := build/nomad-35355046
-RELEASE_03 := build/nomad-9427ee0e
-$(RELEASED) $(RELEASED)-optimized $(RELEASE_04) $(RELEASE_03): | deps
+# The tests upgrade from the last release, 0.6.
+RELEASED := build/nomad-5098d0cc7
+$(RELEASED) $(RELEASED)-optimized: | deps
 	@tests/released.sh $(@:build/nomad-%=%) $@
-# Each of these builds uses all processors.
-$(RELEASE_04): | $(RELEASED)
-released: $(RELEASED) $(RELEASE_04)
-released-0.3: $(RELEASE_03)
+released: $(RELEASED)
 released-optimized: $(RELEASED)-optimized
 
 # The release after this one, to which the tests of `cluster upgrade` go.
@@ -115,9 +109,7 @@ next-release: $(NEXT)
 
 WITH_PROGRAM := NOMAD_BIN='$(CURDIR)/$(PROGRAM)' \
   NOMAD_NEXT_BIN='$(CURDIR)/$(NEXT)' \
-  NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)' \
-  NOMAD_RELEASE_04_BIN='$(CURDIR)/$(RELEASE_04)' \
-  NOMAD_RELEASE_03_BIN='$(CURDIR)/$(RELEASE_03)'
+  NOMAD_RELEASED_BIN='$(CURDIR)/$(RELEASED)'
 PACE := $(if $(SAN),PATIENCE=3 JOBS=$$(nproc))
 test-deps: | deps
 	@tests/deps.sh --tests
@@ -211,12 +203,6 @@ test-kernel: kernel-programs | $(filter demo test,$(MAKECMDGOALS))
 
 scenarios: $(PROGRAM) $(NEXT) | released
 	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py $(ONLY)
-scenarios-0.3: $(PROGRAM) | released-0.3
-	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py --release-0.3
-test-0.3: $(PROGRAM) | released-0.3 test-deps
-	@$(MAKE) --no-print-directory SAN= VARIANT=quick $(INTEGRATION)
-	@$(WITH_PROGRAM) NAME='[release-0.3]' tests/run.sh $(INTEGRATION) \
-	  'tests/scenarios/run.py --release-0.3'
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
 soak: $(PROGRAM) | $(RELEASED)
@@ -275,7 +261,7 @@ standalone:
 check-all:
 	@tests/check_all.py $(ONLY)
 
-.PHONY: next-release released released-0.3 scenarios-0.3 test-0.3 released-optimized test-deps bench-programs \
+.PHONY: next-release released released-optimized test-deps bench-programs \
   kernel-programs test-kernel simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios test-real soak guest-test dist-test fuzz bench bench-save bench-compare \

@@ -55,13 +55,13 @@ def cases(program: str, pattern: str) -> list[Test]:
 
 
 def scenarios(names: list[str]) -> list[Test]:
-    """A name that ends with a slash is a folder. Without names, all that CI runs. Installs their programs."""
+    """A name that ends with a slash is a folder. Without names, all. Installs their programs."""
     sys.path.insert(0, str(SCENARIOS))
     runner, listing = importlib.import_module('harness.runner'), importlib.import_module('run')
     by_name = {one.name: one for one in listing.SCENARIOS}
     chosen = []
     for name in names or ['features/', 'kernel/']:
-        chosen += [one.name for one in listing.scenarios_in(name) if not one.needs_release_03] if name.endswith('/') else [name]
+        chosen += [one.name for one in listing.scenarios_in(name)] if name.endswith('/') else [name]
 
     def run(name: str, skip_reason: str) -> Outcome:
         if skip_reason:

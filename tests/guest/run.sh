@@ -59,9 +59,9 @@ for part in ${2:-package signals standby maintenance upgrade network}; do
       try_on "$this_debian" maintenance_checks.sh "$(libraries_of "$next") btrfs-progs" "$packages/next.deb"
       ;;
     upgrade)
-      last=${NOMAD_RELEASED_BIN:-build/nomad-ace2b1f1}
+      last=${NOMAD_RELEASED_BIN:-build/nomad-5098d0cc7}
       mkdir "$packages/last"
-      git archive ace2b1f1 agent/package core/base/version.h docs | tar -x -C "$packages/last" || fail "the git history lacks release 0.5"
+      git archive 5098d0cc7 agent/package core/base/version.cpp docs | tar -x -C "$packages/last" || fail "the git history lacks release 0.6"
       cp "${previous:-$("$packages/last/agent/package/deb.sh" "$last" "$packages/last")}" "$packages/last.deb" || fail "cannot pack $last"
       try_on "$this_debian" upgrade_checks.sh "$(libraries_of "$last") postgresql wireguard-go" "$packages/last.deb"
       ;;

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
 # SPDX-License-Identifier: MPL-2.0
-"""What commands print on a terminal, and that a pipe gets what release 0.5 prints; see README.md."""
+"""What commands print on a terminal, and that a pipe gets what the last release prints; see README.md."""
 import contextlib
 import difflib
 import json
@@ -17,7 +17,7 @@ from pathlib import Path
 
 from agents import CLIENT, PATIENCE, PROGRAM, SECRET, Agent, Count, seclusion, server, until
 
-RELEASED = os.path.abspath(os.environ.get('NOMAD_RELEASED_BIN', 'build/nomad-ace2b1f1'))
+RELEASED = os.path.abspath(os.environ.get('NOMAD_RELEASED_BIN', 'build/nomad-5098d0cc7'))
 JOB = """job "{name}" {{
   group "g" {{
     network {{
@@ -135,12 +135,12 @@ def refusals(shell: Shell) -> None:
 
 def pipes(shell: Shell) -> None:
     if not os.access(RELEASED, os.X_OK):
-        print('skipped: the output of release 0.5 in a pipe: needs NOMAD_RELEASED_BIN', flush=True)
+        print('skipped: the output of the last release in a pipe: needs NOMAD_RELEASED_BIN', flush=True)
         return
 
     def lines(line: str, program: str) -> list[str]:
         code, _, text = shell.run(line, program=program)
-        if line == 'doctor':  # its other checks have grown since
+        if line == 'doctor':  # its other checks may grow, and it warns of volumes without a copy
             text = '\n'.join(one for one in text.splitlines() if re.match(r'Verdict|\w+ +(loss|clocks) ', one) and 'loses all data' not in one)
         if line == 'help':
             text = '\n'.join(re.findall(r'^\w.*:$|^    (?:run|stop|status|acl|compose|why) ', text, re.M))

@@ -43,12 +43,10 @@ bool has_leader(const Agent& agent) {
   return await([&] { return agent.get("/v1/status/leader").body.starts_with("\"127."); });
 }
 
-std::string released_program(Release release) {
-  const char* const named = std::getenv(release == Release::last   ? "NOMAD_RELEASED_BIN"
-                                        : release == Release::v0_4 ? "NOMAD_RELEASE_04_BIN"
-                                                                   : "NOMAD_RELEASE_03_BIN");
+std::string released_program() {
+  const char* const named = std::getenv("NOMAD_RELEASED_BIN");
   if (named != nullptr && ::access(named, X_OK) == 0) return named;
-  skipped("an earlier release is not built: it needs the project's git history");
+  skipped("the last release is not built: it needs the project's git history");
   return "";
 }
 

@@ -25,9 +25,7 @@ struct Member {
 
 // Waits until the agent knows a leader.
 bool has_leader(const Agent& agent);
-// CI does not build 0.3: a case that needs it has the tags "[.][release-0.3]", and `make test-0.3` runs it.
-enum class Release { last, v0_4, v0_3 };
-// The program of an earlier release. Empty, and the test skips, if it is not built.
-std::string released_program(Release release);
+// The program of the last release. Empty, and the test skips, if it is not built.
+std::string released_program();
 
 }  // namespace integration

@@ -39,9 +39,12 @@ std::string large_job(const std::string& id, char filling) {
          std::string(1'000'000, filling) + "\"}}]}]}}";
 }
 
-// Without a release, the client runs the program under test.
-void restore_into_new_server(std::optional<Release> released) {
-  const auto program = released ? released_program(*released) : "";
+}  // namespace
+
+TEST_CASE("after a restore into a new server, clients of this release and the last take work again",
+          "[integration][snapshot]") {
+  const bool released = GENERATE(false, true);
+  const auto program = released ? released_program() : "";
   if (released && program.empty()) return;
   const auto ports = free_ports();
   Member server(server_config({ports}, 1), ports), client(Member::client({ports}), free_ports());
@@ -72,17 +75,6 @@ void restore_into_new_server(std::optional<Release> released) {
     REQUIRE(reaches(server.agent, "new-" + round, "complete"));
     CHECK(task_pid("kept-marker") == task);
   }
-}
-
-}  // namespace
-
-TEST_CASE("after a restore into a new server, clients of this release and earlier ones take work again",
-          "[integration][snapshot]") {
-  restore_into_new_server(GENERATE(std::optional<Release>(), Release::last, Release::v0_4));
-}
-
-TEST_CASE("after a restore into a new server, clients of release 0.3 take work again", "[.][release-0.3]") {
-  restore_into_new_server(Release::v0_3);
 }
 
 TEST_CASE("after a restore, templates and history follow the restored state", "[integration][snapshot]") {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// A cluster of an earlier release is upgraded one agent at a time, while it is written to.
+// A cluster of the last release is upgraded one agent at a time, while it is written to.
 #include <atomic>
 #include <catch2/catch.hpp>
 #include <memory>
@@ -75,8 +75,11 @@ void update(const Agent& server, int version) {
   REQUIRE(ran.code == 0);
 }
 
-void upgrade_under_load(Release release, const std::string& old_version, bool leader_first) {
-  const auto released = released_program(release);
+}  // namespace
+
+TEST_CASE("a cluster of the last release is upgraded under load", "[integration][upgrade]") {
+  const bool leader_first = GENERATE(true, false);
+  const auto released = released_program();
   if (released.empty()) return;
   CAPTURE(released, leader_first);
   const std::vector<Ports> ports{free_ports(), free_ports(), free_ports()};
@@ -115,7 +118,8 @@ void upgrade_under_load(Release release, const std::string& old_version, bool le
     for (const auto& other : servers) REQUIRE(other->agent.running());
   }
   for (const auto& server : servers) CHECK(await([&] { return level_in_force(*server); }));
-  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out, Contains(" " + old_version + "\n"));
+  CHECK_THAT(first.cli({"node", "status", "-verbose"}).out,
+             Contains(" " + core::release_of(core::kOldestLevel) + ".0\n"));
   client.restart();
   const auto own_version = " " + std::string(core::kOwnVersion) + "\n";
   CHECK(await([&] {
@@ -136,18 +140,4 @@ void upgrade_under_load(Release release, const std::string& old_version, bool le
   late.agent.start();
   CHECK(late.agent.says("cannot join: the cluster uses features of release " +
                         core::release_of(core::kOwnLevel)));
-}
-
-}  // namespace
-
-TEST_CASE("a cluster of the last release is upgraded under load", "[integration][upgrade]") {
-  upgrade_under_load(Release::last, "0.5.0", GENERATE(true, false));
-}
-
-TEST_CASE("a cluster of release 0.4 is upgraded under load", "[integration][upgrade]") {
-  upgrade_under_load(Release::v0_4, "0.4.0", GENERATE(true, false));
-}
-
-TEST_CASE("a cluster of release 0.3 is upgraded under load", "[.][release-0.3]") {
-  upgrade_under_load(Release::v0_3, "0.3.0", GENERATE(true, false));
 }

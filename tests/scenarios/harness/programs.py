@@ -11,11 +11,8 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 OURS = os.path.abspath(os.environ.get('NOMAD_BIN', ROOT / 'build/nomad'))
-# tests/released.sh builds them.
 RELEASES = {'next-release': os.environ.get('NOMAD_NEXT_BIN', ROOT / 'build/release/nomad-next'),  # tests/next_release
-            'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-ace2b1f1'),
-            'release-0.4': os.environ.get('NOMAD_RELEASE_04_BIN', ROOT / 'build/nomad-35355046'),
-            'release-0.3': os.environ.get('NOMAD_RELEASE_03_BIN', ROOT / 'build/nomad-9427ee0e')}
+            'last-release': os.environ.get('NOMAD_RELEASED_BIN', ROOT / 'build/nomad-5098d0cc7')}  # tests/released.sh
 # Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
 CONDA = {'nomad': '1.11.3', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'docker-compose': '5.5.1', 'minio': '2025.01.20.14.49.07'}
 CONDA_PACKAGES = {'minio': 'minio-server'}
@@ -71,7 +68,7 @@ def install(names: list[str]) -> str:
         if name == 'next-release':
             return f'{name} is not built; `make next-release` links it'
         if name in RELEASES:
-            return f'{name} is not built; `make {"released-0.3" if name == "release-0.3" else "released"}` builds it from the git history'
+            return f'{name} is not built; `make released` builds it from the git history'
         if name == 'crun':
             unpack_crun()
         elif name in DEBIAN:

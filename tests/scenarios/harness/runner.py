@@ -125,8 +125,7 @@ def shard(text: str) -> slice:
 def main(scenarios: list[Scenario]) -> int:
     by_name = {one.name: one for one in scenarios}
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('names', nargs='*', help=f'default: all that do not need release 0.3. Known: {" ".join(by_name)}')
-    parser.add_argument('--release-0.3', dest='oldest', action='store_true', help='instead, all that need release 0.3')
+    parser.add_argument('names', nargs='*', help=f'default: all. Known: {" ".join(by_name)}')
     parser.add_argument('--jobs', type=int, default=os.environ.get('JOBS') or usual_jobs(), help='how many run at a time; default: $JOBS, or %(default)s')
     parser.add_argument('--shard', type=shard, default=os.environ.get('SHARD') or '1/1', help='2/8: the second of every eight; default: $SHARD, or all')
     parser.add_argument('--install', action='store_true', help='only install the programs that they need')
@@ -136,7 +135,7 @@ def main(scenarios: list[Scenario]) -> int:
         return run_inside(by_name[options.inside])
     if unknown := set(options.names) - by_name.keys():
         parser.error(f'no scenario is called {", ".join(sorted(unknown))}')
-    names, runnable = (options.names or [one.name for one in scenarios if one.needs_release_03 == options.oldest])[options.shard], []
+    names, runnable = (options.names or list(by_name))[options.shard], []
     if options.install:
         install_programs([by_name[name] for name in names])
         return 0

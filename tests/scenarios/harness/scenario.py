@@ -27,8 +27,3 @@ class Scenario:
     seconds_max: int = 900
     aborts_in: str = ''  # the function in which it makes an agent abort
     alone: bool = False  # it allows each request only a second or two, so the queue runs nothing beside it
-
-    @property
-    def needs_release_03(self) -> bool:
-        """`make check-all` runs these. CI does not build that release."""
-        return 'release-0.3' in self.needs

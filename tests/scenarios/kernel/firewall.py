@@ -135,21 +135,20 @@ def ranges(results: Results) -> None:
 def upgrade(results: Results) -> None:
     """The node lacks nft at first."""
     wire()
-    ours, programs.OURS = programs.OURS, programs.path('release-0.3')
+    ours, programs.OURS = programs.OURS, programs.path('last-release')
     api = node()
     bridged(api, 'web', WEB)
-    host.until('release 0.3 publishes the port', published)
+    host.until('the last release publishes the port', published)
     before = api.wait('web', 'running')[0]['ID']
     api.program = programs.OURS = ours
     hidden = os.path.realpath(programs.path('nft'))
-    host.shell(f'mount --bind {host.write("empty")} {hidden}; mount -t tmpfs tmpfs /usr/lib/cni')
+    host.shell(f'mount --bind {host.write("empty")} {hidden}')
     restart(api)
     host.until('doctor names the package', lambda: 'lacks nft (Debian package nftables)' in api.command('doctor')[1])
     host.until('the job is not healthy', lambda: health(api, 'web') not in ('healthy', 'None'))
     results.check(published(30), 'the port of the running task is closed')
 
     host.shell(f'umount {hidden}')
-    host.until('the old rules are gone', lambda: 'CNI-DN' not in host.shell('iptables -t nat -S'))
     host.until('the job is healthy', lambda: health(api, 'web') == 'healthy')
     results.equal('the published and the unpublished port', (published(30), reaches(FIRST_TASK)), (True, False))
     host.shell('nft flush ruleset')
@@ -172,4 +171,4 @@ def last_address(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('firewall', ['nft'], rules), Scenario('port-ranges', ['nft'], ranges), Scenario('last-address', ['nft'], last_address),
-             Scenario('firewall-upgrade', ['release-0.3', 'nft'], upgrade)]
+             Scenario('firewall-upgrade', ['last-release', 'nft'], upgrade)]

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""What nodes get in place of tokens, a leader of release 0.3, long names, and the import from an old Nomad."""
-import functools
+"""What nodes get in place of tokens, a leader of the last release, long names, and the import from an old Nomad."""
 import http.server
 import json
 import threading
@@ -84,9 +83,9 @@ def revoke_during_stream(results, api, agent, one):
     results.check(not all(stream.readline() for _ in range(100)), f'the log through {agent.name} outlives its token')
 
 
-def proofs(release: str, results: Results) -> None:
+def proofs(results: Results) -> None:
     servers = [server(0, 2), server(1, 2)]
-    clients = [client(0, [0]), client(1, [1]), client(2, [1], programs.path(release))]
+    clients = [client(0, [0]), client(1, [1]), client(2, [1], programs.path('last-release'))]
     api = servers[0]
     allocations = tick_everywhere(api, 3)
     host.until('the level is 7', lambda: ':7' in api.command('operator', 'sql', "select doc from record where name = 'feature_level'")[1].replace(' ', ''))
@@ -94,7 +93,7 @@ def proofs(release: str, results: Results) -> None:
     revoke_during_stream(results, api, api, allocations['c2'])
     revoke_during_stream(results, api, clients[0], allocations['c1'])
 
-    # In the place of the node of the earlier release. It tries what it gets while the request is still open.
+    # In the place of the node of the last release. It tries what it gets while the request is still open.
     arrived, accepted = [], []
 
     def stand_in(request):
@@ -121,14 +120,12 @@ def proofs(release: str, results: Results) -> None:
 
 
 def old_leader(results: Results) -> None:
-    old = server(0, 1, programs.path('release-0.3'))
+    old = server(0, 1, programs.path('last-release'))
     host.until('the old server leads', lambda: old.get('/v1/status/leader'))
     new, clients = server(1, 2), [client(0, [0]), client(1, [1])]
     allocations = tick_everywhere(old, 2)
     host.until('the new server has joined', lambda: len(new.get('/v1/job/tick/allocations') or []) == 2)
     use_nodes(results, [old, new, clients[0]], allocations)
-    said = str(new.ask('/v1/cluster/ca-rotation', method='DELETE')[1])
-    results.check('needs release 0.4 on all servers, and server s0' in said, f'a command of this release is answered with: {said}')
 
 
 def long_names(results: Results) -> None:
@@ -154,6 +151,5 @@ def long_names(results: Results) -> None:
     results.check(code == 0 and api.get('/v1/namespace/shop') is not None, f'the import from Nomad 1.3: {said}')
 
 
-SCENARIOS = [Scenario('proofs', ['last-release'], functools.partial(proofs, 'last-release')),
-             Scenario('proofs-0.3', ['release-0.3'], functools.partial(proofs, 'release-0.3')),
-             Scenario('old-leader', ['release-0.3'], old_leader), Scenario('long-names-old-import', [], long_names)]
+SCENARIOS = [Scenario('proofs', ['last-release'], proofs),
+             Scenario('old-leader', ['last-release'], old_leader), Scenario('long-names-old-import', [], long_names)]

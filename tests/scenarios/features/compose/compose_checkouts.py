@@ -7,7 +7,7 @@ import subprocess
 from typing import Any
 
 from features.compose.compose_commands import Shop, shop_on
-from features.compose.compose_lasting import IDLE, begin, inside, locally, looks_up, project, release
+from features.compose.compose_lasting import IDLE, IMAGE, begin, inside, locally, project, release
 from harness import host, programs, registry
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
@@ -96,16 +96,21 @@ def fresh_checkout(results: Results) -> None:
     results.check('shop_dir_data to shop_dir_var' in shop.run('up', '--dry-run').stderr, 'no warning of a renamed folder')
 
 
-def folders_of_05(results: Results) -> None:
+def looks_up(shop: Shop) -> bool:
+    status, answer = shop.api.ask('/v1/images/lookup', {'Image': IMAGE, 'Driver': 'docker'})
+    return status == 200 and answer['NodeID'] != ''
+
+
+def of_last_release(results: Results) -> None:
     ours, programs.OURS = programs.OURS, programs.path('last-release')
     shop = begin(results)
     locally("""mkdir -p data site/uploads; echo old | tee data/rows data/photo data/settings site/page site/uploads/cat; ln -s rows data/link
         printf '/data/*\\n!/data/settings\\n/site/uploads/*\\n!.keep\\n' >.gitignore; touch site/uploads/.keep; git init -q""")
-    project(app={'volumes': ['./data:/data', './site:/site:ro', './site/uploads:/site/uploads']})
+    project(app={'volumes': ['./data:/data', './site:/site:ro', './site/uploads:/site/uploads', '/cache']})
     commit('shop')
     locally('git clone -q . ../clone/shop; echo new >../clone/shop/data/settings')
     shop.out('up')
-    inside(shop, 'app', 'echo app >>/data/rows')
+    inside(shop, 'app', 'echo app >>/data/rows; echo kept | tee /store/file /cache/file')
     before, shop.api.program = shop.ids(), ours
     for agent in ('old', 'new'):
         if agent == 'new':
@@ -117,9 +122,10 @@ def folders_of_05(results: Results) -> None:
             done = shop.run('up')
             results.equal(f'up with {rows} data on the {agent} agent: {done}',
                           (done.returncode, 'app:/data/rows' in done.stderr, shop.ids()), (0, rows == 'mine', before))
-        done = compose_in(shop, 'clone/shop', 'up')
-        results.equal(f'up of a clone on the {agent} agent: {done}', (done.returncode, 'app:/data/photo' in done.stderr), (1, True) if agent == 'old' else (0, False))
-    results.equal('the files', inside(shop, 'app', 'cat /data/photo /data/rows /data/settings /site/uploads/cat'), 'old old app new old')
+    done = compose_in(shop, 'clone/shop', 'up')
+    results.equal(f'up of a clone: {done}', (done.returncode, 'app:/data/photo' in done.stderr), (0, False))
+    results.equal('the files', inside(shop, 'app', 'cat /data/photo /data/rows /data/settings /site/uploads/cat /store/file /cache/file'),
+                  'old old app new old kept kept')
 
 
 def local_writer(results: Results) -> None:
@@ -257,7 +263,7 @@ READER = """job "reader" {
 """ % IDLE['image']
 
 
-def scripts_of_04(results: Results) -> None:
+def scripts(results: Results) -> None:
     shop = begin(results)
     migrate = {'restart': 'no', 'command': ['sh', '-c', 'echo run >>/runs/all'], 'volumes': ['runs:/runs']}
     app = {'depends_on': {'migrate': {'condition': 'service_completed_successfully'}}, 'volumes': ['/cache', 'runs:/runs:ro']}
@@ -274,18 +280,13 @@ def scripts_of_04(results: Results) -> None:
     code, said = shop.api.command('job', 'run', '-wait', str(host.WORK / 'reader.nomad'))
     results.equal(f'a job that asks for the anonymous volume: {said}', code, 0)
 
-    before, ours, shop.api.program = shop.ids(), shop.api.program, programs.path('release-0.4')
-    done = shop.run('up')
-    shop.api.program = ours
-    results.check(done.returncode == 1 and 'upgrade the nomad command' in done.stderr and shop.ids() == before, f'up of release 0.4: {done}')
-
     shop.out('down')
     results.equal('volume delete by the plain name', shop.api.command('volume', 'delete', '-type', 'host', 'shop_app_cache')[0], 0)
     results.check('shop_app_cache[0]' not in shop.volumes(), 'the anonymous volume is still there')
 
 
-SCENARIOS = [Scenario('compose-folders-of-0.5', [*NEEDS, 'last-release'], folders_of_05),
+SCENARIOS = [Scenario('compose-of-last-release', [*NEEDS, 'last-release'], of_last_release),
              Scenario('compose-local-writer', [*NEEDS, 'dockerd'], local_writer),
              Scenario('compose-fresh-checkout', NEEDS, fresh_checkout), Scenario('compose-same-name', NEEDS, same_name),
              Scenario('compose-fewer-services', NEEDS, fewer_services), Scenario('compose-unrecorded-folder', NEEDS, unrecorded_folder),
-             Scenario('compose-scripts-of-0.4', [*NEEDS, 'release-0.4'], scripts_of_04)]
+             Scenario('compose-scripts', NEEDS, scripts)]

@@ -148,23 +148,15 @@ def from_afar(engine: str, results: Results) -> None:
 
 def through_a_server(results: Results) -> None:
     fleet = Fleet(1, 0, token='11111111-2222-3333-4444-555555555555', patient=True)
-    api, ours, binaries = fleet.api, programs.OURS, os.path.dirname(os.path.realpath(programs.path('postgres')))
-    # These clients leave access control to the server's word.
-    for at, (name, program) in enumerate((('new', ours), ('old', programs.path('release-0.4')))):
-        programs.OURS = program
-        Member(name, 6000 + 10 * at, CLIENT.format(servers=json.dumps([f'{host.ADDRESS}:5001']), docker=host.DOCKER, first=20000 + 1000 * at,
-                                                   last=20999 + 1000 * at, no_docker=',docker'), '')
-    programs.OURS = ours
-    host.until('the nodes are ready', lambda: [one['Status'] for one in api.get('/v1/nodes') or []] == ['ready'] * 2)
+    api, binaries = fleet.api, os.path.dirname(os.path.realpath(programs.path('postgres')))
+    # This client leaves access control to the server's word.
+    Member('node', 6000, CLIENT.format(servers=json.dumps([f'{host.ADDRESS}:5001']), docker=host.DOCKER, first=20000, last=20999, no_docker=',docker'), '')
+    host.until('the node is ready', lambda: [one['Status'] for one in api.get('/v1/nodes') or []] == ['ready'])
     postgres = (f'cd /dev/shm; exec setpriv --reuid nobody sh -c "{binaries}/initdb -N -A trust -U postgres --locale=C --wal-segsize=1 pg$$ && exec {binaries}/postgres'
                 f' -D pg$$ -h 127.0.0.1 -k \'\' -c max_connections=150 -c shared_buffers=2MB"')
-    for name, script, place, network in (('db', postgres, 'new', 'network { mode = "none" }'), ('open', 'exec sleep 1000', 'new', ''),
-                                         ('old', 'exec sleep 1000', 'old', '')):
-        submit(api, job(name, script, memory=1000, group=f'{network}\nconstraint {{\nattribute = "${{node.unique.name}}"\nvalue = "{place}"\n}}'))
+    for name, script, network in (('db', postgres, 'network { mode = "none" }'), ('open', 'exec sleep 1000', '')):
+        submit(api, job(name, script, memory=1000, group=network))
         api.wait(name, 'running')
-    results.check('release 0.5' in (said := api.command('port-forward', '-job', 'old', 't', '80')[1]), f'a node of 0.4: {said}')
-    said = api.command('port-forward', '-address', f'http://{host.ADDRESS}:6010', '-job', 'old', 't', '80')[1]
-    results.check('release 0.5' in said, f'an agent of 0.4: {said}')
 
     def use_token(*capabilities: str) -> None:
         name = '-'.join(capabilities)
@@ -257,6 +249,6 @@ def large_project(results: Results) -> None:
 
 SCENARIOS = [Scenario('compose-afar', NEEDS, functools.partial(from_afar, 'builtin')),
              Scenario('compose-afar-docker', [*NEEDS, 'dockerd'], functools.partial(from_afar, 'docker')),
-             Scenario('port-forward', ['postgres', 'release-0.4'], through_a_server),
+             Scenario('port-forward', ['postgres'], through_a_server),
              Scenario('compose-schedules', NEEDS, schedules),
              Scenario('compose-variables', NEEDS, large_project)]

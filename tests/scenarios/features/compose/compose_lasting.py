@@ -5,7 +5,7 @@ import json
 from typing import Any
 
 from features.compose.compose_commands import Shop, shop_on
-from harness import host, programs, registry
+from harness import host, registry
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, node
 
@@ -144,35 +144,6 @@ def illness(results: Results) -> None:
     results.equal('a failure beside a running dependent', shop.run('up').returncode, 1)
 
 
-def looks_up(shop: Shop) -> bool:
-    status, answer = shop.api.ask('/v1/images/lookup', {'Image': IMAGE, 'Driver': 'docker'})
-    return status == 200 and answer['NodeID'] != ''
-
-
-def upgrade(results: Results) -> None:
-    ours, programs.OURS = programs.OURS, programs.path('release-0.4')
-    shop = begin(results)
-    locally('mkdir data; echo old >data/rows')
-    project(app={'volumes': ['./data:/data', '/cache']})
-    shop.out('up')
-    inside(shop, 'app', 'echo kept | tee /store/file /cache/file')
-    before, shop.api.program = shop.ids(), ours
-    for agent in ('old', 'new'):
-        if agent == 'new':
-            shop.api.stop()
-            shop.api.start()
-            host.until('the cluster is upgraded', lambda: looks_up(shop) and shop.run('exec', 'app', 'true').returncode == 0)
-        done = shop.run('up')
-        results.check(done.returncode == 0 and 'compose cp' in done.stderr and shop.ids() == before, f'an unchanged up on the {agent} agent: {done}')
-    shop.out('cp', '-a', 'app:/store', 'saved')
-    done = shop.run('up', '--force-recreate')
-    results.check(done.returncode == 0 and all(f'cp -a app:{path} ' in done.stderr for path in ('/store', '/data')), f'the replacement: {done}')
-    shop.out('cp', '-a', 'saved/.', 'app:/store')
-    shop.out('up', '--force-recreate')
-    results.equal('the files', inside(shop, 'app', 'cat /store/file /cache/file /data/rows'), 'kept kept old')
-
-
 SCENARIOS = [Scenario('compose-folders', NEEDS, functools.partial(folders, 'builtin')),
              Scenario('compose-folders-docker', [*NEEDS, 'dockerd'], functools.partial(folders, 'docker')),
-             Scenario('compose-identity', NEEDS, identity), Scenario('compose-illness', NEEDS, illness),
-             Scenario('compose-of-0.4', [*NEEDS, 'release-0.4'], upgrade)]
+             Scenario('compose-identity', NEEDS, identity), Scenario('compose-illness', NEEDS, illness)]

@@ -6,7 +6,6 @@ import os
 import re
 import subprocess
 from typing import Any
-from unittest import mock
 
 from features.compose.compose_commands import Shop, shop_on
 from features.compose.compose_lasting import IDLE, begin, inside, project, release
@@ -14,7 +13,7 @@ from features.compose.compose_origins import answering
 from harness import host, programs, registry
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
-from kernel.containers import NEEDS, NODE, node
+from kernel.containers import NEEDS, NODE
 
 ROOT = '2b778dd9-f5f1-6f29-b4b4-9a5fa948757a'
 # It writes to both streams, and then what arrives in /tmp/say.
@@ -155,23 +154,6 @@ def rights_and_builds(results: Results) -> None:
     results.equal('stats of a reader', stats(shop)['shop-web-1']['PIDs'], '1')
 
 
-def last_release(results: Results) -> None:
-    registry.start()
-    release('one')
-    with mock.patch.object(programs, 'OURS', programs.path('last-release')):
-        api = node('builtin', name='node')
-    shop = shop_on(results, api, {})
-    project(web={'mem_limit': '100m'})
-    shop.out('up')
-    api.program = programs.OURS
-    done = shop.run('top')
-    results.check(done.returncode == 2 and 'a release before 0.6' in done.stderr, f'top: {done}')
-    shown = stats(shop)['shop-web-1']
-    results.equal('stats', (shown['MemUsage'].split(' / ')[1], shown['NetIO']), ('100MiB', '--'))
-    results.check('container start' in shop.out('events', '--until', 'now'), 'events lacks the start')
-
-
 SCENARIOS = [Scenario('compose-monitoring', NEEDS, functools.partial(monitoring, 'builtin')),
              Scenario('compose-monitoring-docker', [*NEEDS, 'dockerd'], functools.partial(monitoring, 'docker')),
-             Scenario('compose-rights-and-builds', NEEDS, rights_and_builds),
-             Scenario('compose-monitoring-0.5', [*NEEDS, 'last-release'], last_release)]
+             Scenario('compose-rights-and-builds', NEEDS, rights_and_builds)]

@@ -81,10 +81,10 @@ def bound_certificate(results: Results) -> None:
 
 
 def mixed_releases(results: Results) -> None:
-    """Each release enrolls under a leader of the other. After the upgrade, a client of 0.3 is bound to its node."""
+    """Each release enrolls under a leader of the other. After the upgrade, all members are bound to their nodes."""
     plug_in_switch()
     one, two, three, four = (Machine(name, n) for n, name in enumerate(('one', 'two', 'three', 'four'), 1))
-    host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("release-0.3")} {host.WORK}/old/nomad')
+    host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("last-release")} {host.WORK}/old/nomad')
     old = f'PATH={host.WORK}/old:$PATH; '
     one.set_up(old + 'nomad cluster init')
     two.set_up(one.ok('nomad cluster ticket -server'))
@@ -98,10 +98,6 @@ def mixed_releases(results: Results) -> None:
         follower.ok(f'nomad alert silence {client.name}')
         silence = follower.get('/v1/alerts')['Silences'][0]
         follower.ok(f'nomad alert silence -end {silence["ID"]}')
-        tickets = follower.get('/v1/cluster/tickets')
-        said = follower.run('nomad cluster ticket -node-pool edge')[1]
-        results.check(('NodePool' if follower is one else 'needs release 0.4') in said, f'a ticket with a pool: {said}')
-        results.equal('the tickets after the refusal', follower.get('/v1/cluster/tickets'), tickets)
 
     def handed_over() -> bool:
         leader = one.get('/v1/status/leader') or ''
@@ -137,4 +133,4 @@ def names_like_ids(results: Results) -> None:
 
 
 SCENARIOS = [Scenario('names-like-ids', [], names_like_ids), Scenario('cloned-client', [], cloned_client), Scenario('bound-certificate', [], bound_certificate),
-             Scenario('enrollment-mixed', ['release-0.3'], mixed_releases)]
+             Scenario('enrollment-mixed', ['last-release'], mixed_releases)]

@@ -287,17 +287,6 @@ def three_servers(results: Results) -> None:
     check_recovered(results, two, 'worker')
 
 
-def check_old_command(results: Results, machine: Machine) -> None:
-    """The command of release 0.4 starts a job only if it knows all of its fields."""
-    for more, refused in (('', False), ('grpc = true', True)):
-        routed = WEB_JOB.replace('provider = "nomad"', f'provider = "nomad"\ningress {{\nhost = "a.example.com"\n{more}\n}}')
-        machine.write('routed.nomad', routed.replace('job "web" {', 'job "routed" {\ndatacenters = ["nowhere"]'))
-        host.until('the job is accepted', lambda: machine.run('nomad job run -detach routed.nomad')[0] == 0)
-        machine.ok('nomad job stop -detach routed')
-        code, said = machine.run(f'{programs.path("release-0.4")} job start -detach routed')
-        results.equal(f'the old command says {said}', (code != 0, 'would lose its field GRPC' in said), (refused, refused))
-
-
 def going_back(results: Results) -> None:
     """The server is also a client. The other client stays on this release at first."""
     machines = bare_machines('one', 'two')
@@ -317,7 +306,6 @@ def going_back(results: Results) -> None:
         stop_agent(machine)
         start_agent(machine)
     check_recovered(results, one, 'one', 'two')
-    check_old_command(results, one)
     stop_agent(one)
     said = one.run(f'timeout 20 {programs.path("last-release")} agent -config /etc/nomad.d')[1]
     refusal = re.findall(r'schema version \d+ is not known', section('operating/upgrading.md', 'Going back'))[0]
@@ -388,7 +376,7 @@ SCENARIOS = [
     Scenario('lone-server', [], lone_server),
     Scenario('joining-again', [], joining_again),
     Scenario('no-majority', [], three_servers),
-    Scenario('going-back', ['last-release', 'release-0.4'], going_back),
+    Scenario('going-back', ['last-release'], going_back),
     Scenario('most-servers-lost', [], most_servers_lost),
     Scenario('without-recovery-key', [], without_recovery_key),
 ]

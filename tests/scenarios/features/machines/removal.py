@@ -158,10 +158,10 @@ def container(results: Results) -> None:
 
 
 def last_release(results: Results) -> None:
-    """The leader has release 0.3."""
+    """The leader has the last release."""
     plug_in_switch()
     one, two, three = Machine('one', 1), Machine('two', 2), Machine('three', 3)
-    host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("release-0.3")} {host.WORK}/old/nomad')
+    host.shell(f'mkdir {host.WORK}/old; ln -s {programs.path("last-release")} {host.WORK}/old/nomad')
     printed = one.set_up(f'PATH={host.WORK}/old:$PATH; nomad cluster init')
     tolerate_pauses(one)
     two.set_up(join_command(printed, 'server'))
@@ -169,7 +169,7 @@ def last_release(results: Results) -> None:
     two.ok(f'nomad context set -token {one.token()}')
     host.until('both servers vote', lambda: voters(one) == ['one', 'two'])
     said = one.ok('nomad cluster remove three')
-    results.check('not checked' in said and 'certificate is refused' in said, f'through a server of 0.3: {said}')
+    results.check('certificate is refused' in said, f'through a server of the last release: {said}')
     results.check('certificate is refused' in two.ok('nomad cluster remove one'), 'the old leader is not removed')
     results.equal('the voters', voters(two), ['two'])
     results.equal('the nodes', nodes(two), {'two': 'ready'})
@@ -177,4 +177,4 @@ def last_release(results: Results) -> None:
 
 SCENARIOS = [Scenario('removal', [], client_with_volume), Scenario('removal-of-leader', [], leader),
              Scenario('join-expired', [], expired), Scenario('leave-container', ['dockerd'], container),
-             Scenario('removal-mixed', ['release-0.3'], last_release)]
+             Scenario('removal-mixed', ['last-release'], last_release)]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""No acknowledged line is lost among the copies of a volume: the trash, older snapshots, forks, and nodes of release 0.4."""
+"""No acknowledged line is lost among the copies of a volume: the trash, older snapshots, forks, and nodes of the last release."""
 import json
 import os
 import pathlib
@@ -97,9 +97,9 @@ class Writer:
         self.results.check(now[:len(earlier)] == earlier and without not in now, f'{when}, the volume has the lines of another copy')
         return now
 
-    def rest_is_in_trash(self, *or_in: pathlib.Path) -> None:
+    def rest_is_in_trash(self) -> None:
         host.until('each acknowledged line is in the volume or the trash', lambda: not self.acknowledged().difference(
-            self.lines(), *map(lines, or_in), *(lines(one['Path']) for one in trash(self.api))))
+            self.lines(), *(lines(one['Path']) for one in trash(self.api))))
 
 
 def backed_up(results: Results, cluster: Fleet) -> tuple[Writer, list[str]]:
@@ -362,24 +362,27 @@ def root_acl(results: Results) -> None:
             results.equal(f'the rights of {path} in the volume {name}', rights(path), wanted)
 
 
+def upgrade_agent(api: Member, member: Member) -> None:
+    member.stop()
+    member.program = programs.OURS
+    member.start()
+    host.until('there is a leader', lambda: api.get('/v1/status/leader') and api.get('/v1/nodes'))
+
+
+def level_of(api: Member, member: Member) -> str:
+    return str(api.get(f'/v1/node/{node_of(api, member)["ID"]}')['Attributes']['nomad.feature_level'])
+
+
 def upgrade(results: Results) -> None:
-    """Release 0.4 makes the volume and its repository. The server and one node are upgraded first."""
-    ours, programs.OURS = programs.OURS, programs.path('release-0.4')
+    """The last release makes the volume and its repository. The server and one node are upgraded first."""
+    ours, programs.OURS = programs.OURS, programs.path('last-release')
     writer, saved = backed_up(results, Fleet(1, 2))
     programs.OURS = ours
     api, (new, old) = writer.api, writer.nodes()
-
-    def level(member: Member) -> str:
-        return str(api.get(f'/v1/node/{node_of(api, member)["ID"]}')['Attributes']['nomad.feature_level'])
-
-    def restart(member: Member) -> None:
-        member.stop()
-        member.program = ours
-        member.start()
-        host.until('there is a leader', lambda: api.get('/v1/status/leader') and api.get('/v1/nodes'))
-    restart(api)
-    restart(new)
-    host.until('one node is upgraded', lambda: level(new) != level(old) and all(one['Status'] == 'ready' for one in api.get('/v1/nodes')))
+    upgrade_agent(api, api)
+    upgrade_agent(api, new)
+    host.until('one node is upgraded', lambda: level_of(api, new) != level_of(api, old) and all(
+        one['Status'] == 'ready' for one in api.get('/v1/nodes')))
     writer.has_all('after the upgrade', new)
     for node in (old, new):
         succeeds(api, 'volume', 'move', 'rows', node.name)
@@ -389,14 +392,27 @@ def upgrade(results: Results) -> None:
         succeeds(api, 'volume', 'restore', 'rows', node.name)
         saved = writer.continues(f'after the restore on {node.program}', saved, latest[-1], node)
         back_up(api, 'rows')
-    restart(old)
-    host.until('both nodes are upgraded', lambda: level(new) == level(old))
-    # As docs/reference/release-notes.md says, what 0.4 has left on an earlier node is removed by hand.
-    left = host.WORK / old.name / 'host_volumes' / folder(api, 'rows').name
-    writer.rest_is_in_trash(left.rename(host.WORK / 'left'))
+    upgrade_agent(api, old)
+    host.until('both nodes are upgraded', lambda: level_of(api, new) == level_of(api, old))
+    writer.rest_is_in_trash()
     succeeds(api, 'volume', 'move', 'rows', old.name)
     writer.continues('after the last upgrade', saved, node=old)
     results.equal('the problems of the volume', causes(api) + problems(api), [])
+
+
+def dump_on_last_release(results: Results) -> None:
+    """Such a node would not keep the data that the dump overwrites."""
+    ours, programs.OURS = programs.OURS, programs.path('last-release')
+    cluster = Fleet(1, 1)
+    programs.OURS = ours
+    api, node = cluster.api, cluster.clients[0]
+    create(api, 'rows', command='echo dump', restore_command='cat >/data/fed')
+    writer = Writer(results, cluster)
+    back_up(api, 'rows')
+    upgrade_agent(api, api)
+    fails(results, api, f'node {node.name} needs release 0.7', 'volume', 'restore', 'rows')
+    results.check(not (folder(api, 'rows') / 'fed').exists(), 'restore_command has run')
+    writer.has_all('after the refusal')
 
 
 SCENARIOS = [Scenario('copies-undelete', ['restic'], undelete), Scenario('copies-older-snapshot', ['restic'], older_snapshot),
@@ -404,4 +420,5 @@ SCENARIOS = [Scenario('copies-undelete', ['restic'], undelete), Scenario('copies
              Scenario('copies-stand-in', ['restic'], stand_in), Scenario('copies-emptied', ['restic'], emptied),
              Scenario('copies-revert', ['restic', 'minio'], revert), Scenario('copies-stalled-bucket', ['restic', 'minio'], stalled_bucket),
              Scenario('copies-namesake', ['restic', 'minio'], namesake),
-             Scenario('copies-root-acl', ['restic'], root_acl), Scenario('copies-of-0.4', ['restic', 'release-0.4'], upgrade)]
+             Scenario('copies-root-acl', ['restic'], root_acl), Scenario('copies-of-last-release', ['restic', 'last-release'], upgrade),
+             Scenario('dump-on-last-release', ['restic', 'last-release'], dump_on_last_release)]

@@ -208,25 +208,15 @@ def disks_of_last_release(results: Results) -> None:
     cluster = Fleet(1, 2)
     api, old = cluster.api, cluster.clients[1]
     old.stop()
-    old.program = programs.path('release-0.3')
+    old.program = programs.path('last-release')
     old.start()
-    host.until('the node has release 0.3', lambda: len({api.get(f'/v1/node/{node["ID"]}')['Attributes'].get('nomad.feature_level')
-                                                            for node in api.get('/v1/nodes')}) == 2)
+    host.until('the node has the last release', lambda: len({api.get(f'/v1/node/{node["ID"]}')['Attributes']['nomad.feature_level']
+                                                             for node in api.get('/v1/nodes')}) == 2)
     node, tree = planted_disk(api)
-    content = (tree / 'second').read_bytes()
-    for name in ('second', os.fsdecode(b'dir/no utf-8 \xff')):
-        (tree / name).unlink()
-    (tree / 'file').write_bytes(content)
+    planted = facts(tree)
     for _ in range(2):
-        tree = carry_disk(api, node)
+        results.equal(f'the files from {node}', facts(carry_disk(api, node)), planted)
         node = 'c1' if node == 'c0' else 'c0'
-        results.check((tree / 'file').read_bytes() == content and (tree / 'link').is_symlink(), f'the files have not reached {node}')
-    succeeds(api, 'node', 'eligibility', '-disable', 'c1')
-    succeeds(api, 'volume', 'create', host.write('rows.hcl', SPECIFICATION.format(name='rows')))
-    await_offer(api, 'rows')
-    succeeds(api, 'node', 'eligibility', '-enable', 'c1')
-    code, said = api.command('volume', 'move', 'rows', 'c1')
-    results.check(code == 1 and 'older than release 0.4' in said, f'a move to release 0.3 ends with {code}: {said}')
 
 
 def interrupted(results: Results) -> None:
@@ -282,5 +272,5 @@ def removal(results: Results) -> None:
 
 SCENARIOS = [Scenario('volume-move', [], move), Scenario('volume-twins', [], twins), Scenario('volume-kinds', [], kinds),
              Scenario('disk-attributes', [], disks),
-             Scenario('disk-of-0.3', ['release-0.3'], disks_of_last_release),
+             Scenario('disk-of-last-release', ['last-release'], disks_of_last_release),
              Scenario('volume-move-interrupted', [], interrupted), Scenario('volume-move-removal', [], removal)]
