@@ -14,8 +14,6 @@ namespace agent::client {
 namespace {
 
 namespace cs = core::server;
-using core::Errc;
-using core::Error;
 
 constexpr core::Duration kLocatedWithin = std::chrono::seconds(5);
 constexpr int kUnknownAlloc = 404, kStillRuns = 409;
@@ -74,20 +72,15 @@ core::Result<core::client::DiskCopy::Located> Migration::located(core::ByteView 
   const auto& source = fetched.sources.front();
   previous_ = source.previous;
   TRY(peer_, peer_at(source.node, source.address, source.token, other_agents_));
-  return source.node.empty() ? port_only : with_tunnel;
-}
-
-net::http::Outgoing Migration::request_for(const std::string& query) const {
-  net::http::Outgoing request;
-  request.target = "/v1/client/allocation/" + net::http::percent_encode(previous_.text) + "/snapshot" + query;
-  return request;
+  return found;
 }
 
 void Migration::carry_out(core::CallId call, const DiskCopy::Ask& ask) {
   const net::uv::Done<DiskCopy::Asked> done = steps_.reply_to<DiskCopy::Replied>(call);
-  auto request = request_for("");
+  net::http::Outgoing request;
+  request.target = "/v1/client/allocation/" + net::http::percent_encode(previous_.text) + "/snapshot";
   request.headers.set(copy::kPassesHeader, "1");
-  if (ask.briefly) request.timeout = PeerPort::kAnswersWithin;
+  if (!ask.through_servers) request.timeout = PeerPort::kAnswersWithin;  // there is another way
   loop_.defer([old = port_] {});  // it may still be executing its callback
   port_ = std::make_shared<PeerPort>(loop_, link_, peer_, ask.through_servers);
   port_->send(std::move(request),
@@ -102,68 +95,20 @@ core::Result<core::client::DiskCopy::Asked> Migration::asked(const net::http::Re
   if (answer.status == kUnknownAlloc) return DiskCopy::Asked{gone};
   const auto body = answer.body.text();
   if (answer.status != 200) return DiskCopy::Asked{refused, body};
-  TRY(list_, core::from_json<DataList>(body, {.bytes = body.size() + 1}));
+  TRY(const auto offer, core::from_json<DataList>(body));
+  if (!offer.in_passes) return DiskCopy::Asked{refused, "the other node offers no pass"};
   return DiskCopy::Asked{ready};
 }
 
 void Migration::carry_out(core::CallId call, const DiskCopy::Fetch& fetch) {
-  fetched_ = steps_.reply_to<DiskCopy::Replied>(call);
-  const auto roots = data_roots(*alloc_);
-  for (const auto& entry : list_.entries)
-    if (!is_data(roots, entry.path))
-      return fetched_(Error{Errc::denied, entry.path + " is outside the directories that are migrated"});
-  if (!list_.in_passes) return next_entry();
-  auto receiver = std::make_shared<copy::TreeReceiver>(copy::Tree{{dir_.path(), ""}, roots}, peer_.token,
-                                                       is_open_to_users(dir_));
+  const net::uv::Done<core::Unit> done = steps_.reply_to<DiskCopy::Replied>(call);
+  auto receiver = std::make_shared<copy::TreeReceiver>(copy::Tree{{dir_.path(), ""}, data_roots(*alloc_)},
+                                                       peer_.token, is_open_to_users(dir_));
   pass_.emplace(loop_, link_, disk_,
                 copy::TreeCopy::Pass{previous_.text, peer_, fetch.through_servers, true, std::move(receiver)},
-                [this](const core::Result<std::uint64_t>& bytes) {
-                  bytes.ok() ? fetched_(core::Unit{}) : fetched_(bytes.error());
+                [done](const core::Result<std::uint64_t>& bytes) {
+                  bytes.ok() ? done(core::Unit{}) : done(bytes.error());
                 });
-}
-
-void Migration::on_disk(std::function<core::Status()> work, std::function<void()> then) {
-  const auto submitted =
-      disk_.submit(std::move(work), lifetime_.guard([this, then = std::move(then)](const core::Status& done) {
-        done.ok() ? then() : fetched_(done);
-      }));
-  if (!submitted.ok()) fetched_(submitted);
-}
-
-// The other node may be switched off as soon as a task has started here.
-void Migration::next_entry() {
-  if (at_ == list_.entries.size())
-    return on_disk([dir = dir_, list = list_] { return finish_data(dir, list); },
-                   [this] { fetched_(core::Unit{}); });
-  offset_ = 0;
-  on_disk([dir = dir_, entry = list_.entries[at_]] { return make_data(dir, entry); },
-          [this] { fetch_piece(); });
-}
-
-void Migration::fetch_piece() {
-  const auto& entry = list_.entries[at_];
-  if (!S_ISREG(entry.mode) || offset_ >= entry.size) {
-    ++at_;
-    return next_entry();
-  }
-  port_->send(
-      request_for("?path=" + net::http::percent_encode(entry.path) + "&offset=" + std::to_string(offset_)),
-      lifetime_.guard([this](core::Result<net::http::Response> answer) {
-        if (!answer.ok()) return fetched_(answer.error());
-        auto piece = answer->body.text();
-        if (answer->status != 200) return fetched_(Error{Errc::unavailable, piece});
-        if (piece.empty())
-          return fetched_(
-              Error{Errc::corrupt, list_.entries[at_].path + " was truncated during the migration"});
-        write_piece(std::move(piece));
-      }));
-}
-
-void Migration::write_piece(core::Bytes piece) {
-  const auto from = std::exchange(offset_, offset_ + piece.size());
-  on_disk([dir = dir_, path = list_.entries[at_].path, from,
-           piece = std::move(piece)] { return write_data(dir, path, from, piece); },
-          [this] { fetch_piece(); });
 }
 
 }  // namespace agent::client

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
-// Carries out one core::client::DiskCopy: copies the data of a previous allocation from another node. A node
-// of release 0.3 gives a list and then each file in pieces. Later ones serve a pass
-// (host_volumes/copy/wire.h), which also keeps hard links, extended attributes and holes.
+// Carries out one core::client::DiskCopy: copies the data of a previous allocation from another node.
+// That node serves a pass (copy/wire.h), which also keeps hard links, extended attributes and holes.
 #pragma once
 
 #include <functional>
@@ -36,14 +35,7 @@ class Migration {
   void carry_out(core::CallId call, const DiskCopy::Ask& ask);
   void carry_out(core::CallId call, const DiskCopy::Fetch& fetch);
   core::Result<DiskCopy::Located> located(core::ByteView body);
-  core::Result<DiskCopy::Asked> asked(const net::http::Response& answer);
-  net::http::Outgoing request_for(const std::string& query) const;
-
-  // From a node of release 0.3.
-  void next_entry();
-  void fetch_piece();
-  void write_piece(core::Bytes piece);
-  void on_disk(std::function<core::Status()> work, std::function<void()> then);
+  static core::Result<DiskCopy::Asked> asked(const net::http::Response& answer);
 
   net::uv::Loop& loop_;
   ServerLink& link_;
@@ -57,10 +49,6 @@ class Migration {
   core::AllocId previous_;
   PeerAgent peer_;
   std::shared_ptr<PeerPort> port_;
-  DataList list_;
-  std::size_t at_ = 0;        // position in the list
-  std::uint64_t offset_ = 0;  // position in that file
-  net::uv::Done<core::Unit> fetched_;
   std::optional<copy::TreeCopy> pass_;
   net::uv::StepDriver<DiskCopy> steps_;
   net::uv::Lifetime lifetime_;

@@ -138,13 +138,11 @@ void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done
         loop_.defer([over] {});  // the Migration is still executing this callback
         if (!cc::falls_back_on_predecessor(client_, *alloc, copied)) return done(copied);
         const auto submitted = disk_.submit(
-            [previous = directory(*alloc->previous_allocation), roots = data_roots(*alloc)] {
-              return list_data(previous, roots);
-            },
-            lifetime_.guard([this, alloc, done, copied](const core::Result<DataList>& list) {
-              const bool empty =
-                  list.ok() ? list->entries.empty() : list.error().code == core::Errc::not_found;
-              empty ? done(copied) : write_directories({AllocSetup::Stage::inheriting, alloc}, done);
+            [previous = directory(*alloc->previous_allocation),
+             roots = data_roots(*alloc)]() -> core::Result<bool> { return has_data(previous, roots); },
+            lifetime_.guard([this, alloc, done, copied](const core::Result<bool>& any) {
+              any.ok() && !*any ? done(copied)
+                                : write_directories({AllocSetup::Stage::inheriting, alloc}, done);
             }));
         if (!submitted.ok()) done(submitted);
       });

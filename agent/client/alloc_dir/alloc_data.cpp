@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <climits>
 
 #include "agent/client/posix.h"
@@ -57,29 +56,6 @@ Status list_inside(const Descriptor& directory, const std::string& path, int dep
   return core::ok_status();
 }
 
-struct DataPlace {
-  Descriptor parent{-1};
-  std::string name;
-};
-Result<DataPlace> place_of(const AllocDir& dir, const std::string& path) {
-  const auto slash = path.rfind('/');
-  if (slash == std::string::npos || slash + 1 == path.size())
-    return Error{Errc::invalid, "cannot migrate the allocation's data: no destination for " + path};
-  TRY(const auto root, paths::open_root(dir.path()));
-  DataPlace place;
-  place.name = path.substr(slash + 1);
-  if (place.name == "." || place.name == "..")
-    return Error{Errc::invalid, "cannot migrate the allocation's data: no destination for " + path};
-  TRY(place.parent, paths::find_directory(root.number(), path.substr(0, slash)));
-  return place;
-}
-
-Status own(int fd, const DataEntry& entry) {
-  paths::Owner owner{.mode = entry.mode, .uid = {}, .gid = {}};
-  if (::geteuid() == 0) owner.uid = entry.uid, owner.gid = entry.gid;
-  return paths::set_owner(fd, owner, entry.path);
-}
-
 }  // namespace
 
 std::vector<std::string> data_roots(const core::model::Allocation& alloc) {
@@ -87,6 +63,20 @@ std::vector<std::string> data_roots(const core::model::Allocation& alloc) {
   if (const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr)
     for (const auto& task : group->tasks) roots.push_back(task.name + "/local");
   return roots;
+}
+
+bool has_data(const AllocDir& dir, const std::vector<std::string>& roots) {
+  const auto alloc = paths::open_root(dir.path());
+  if (!alloc.ok()) return alloc.error().code != core::Errc::not_found;
+  return std::ranges::any_of(roots, [&](const std::string& root) {
+    const auto directory = paths::find_directory(alloc->number(), root);
+    return directory.ok() &&
+           std::ranges::any_of(paths::list(directory->number()), [&](const std::string& name) {
+             struct stat info {};
+             return ::fstatat(directory->number(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) == 0 &&
+                    (S_ISDIR(info.st_mode) || S_ISREG(info.st_mode) || S_ISLNK(info.st_mode));
+           });
+  });
 }
 
 bool is_data(const std::vector<std::string>& roots, std::string_view path) {
@@ -114,48 +104,6 @@ Result<core::Bytes> read_data(const AllocDir& dir, const std::string& path, std:
   if (n < 0) return posix::failure("read " + path);
   piece.resize(static_cast<std::size_t>(n));
   return piece;
-}
-
-Status make_data(const AllocDir& dir, const DataEntry& entry) {
-  TRY(const auto place, place_of(dir, entry.path));
-  const int parent = place.parent.number();
-  if (S_ISLNK(entry.mode)) {  // the agent never follows links
-    if (::symlinkat(entry.target.c_str(), parent, place.name.c_str()) != 0)
-      return posix::failure("link " + entry.path);
-    return core::ok_status();
-  }
-  const bool directory = S_ISDIR(entry.mode);
-  if (directory && ::mkdirat(parent, place.name.c_str(), 0700) != 0)
-    return posix::failure("mkdir " + entry.path);
-  TRY(const auto made,
-      directory ? paths::find_directory(parent, place.name) : paths::create_file(parent, place.name, 0600));
-  return own(made.number(), entry);
-}
-
-Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t offset, core::ByteView piece) {
-  TRY(const auto root, paths::open_root(dir.path()));
-  TRY(const auto file, paths::open_file(root.number(), path, O_WRONLY));
-  while (!piece.empty()) {
-    const auto n = ::pwrite(file.number(), piece.data(), piece.size(), static_cast<off_t>(offset));
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return posix::failure("write " + path);
-    offset += static_cast<std::uint64_t>(n);
-    piece.remove_prefix(static_cast<std::size_t>(n));
-  }
-  return core::ok_status();
-}
-
-// One call for the file system costs far less than one for each of many small files.
-Status finish_data(const AllocDir& dir, const DataList& list) {
-  constexpr std::int64_t kSecond = 1'000'000'000;
-  for (const auto& entry : list.entries) {
-    TRY(const auto place, place_of(dir, entry.path));
-    const timespec times[] = {{0, UTIME_OMIT}, {entry.modified.ns / kSecond, entry.modified.ns % kSecond}};
-    (void)::utimensat(place.parent.number(), place.name.c_str(), times, AT_SYMLINK_NOFOLLOW);
-  }
-  const Descriptor root(::open(dir.path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (root.number() < 0 || ::syncfs(root.number()) != 0) return posix::failure("sync " + dir.path());
-  return core::ok_status();
 }
 
 }  // namespace agent::client

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Data that a new allocation takes over from an earlier one on another node. It is transferred as a list of
-// entries, then each file in pieces, if one of the nodes has release 0.3. Blocking; call on a worker.
+// Data that a new allocation takes over from an earlier one on another node. Blocking; call on a worker.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +34,7 @@ struct DataEntry {
 };
 struct DataList {
   std::vector<DataEntry> entries;  // a directory comes before its content
-  bool in_passes = false;          // instead of the entries: see host_volumes/copy/wire.h
+  bool in_passes = false;          // instead of the entries: see ../copy/wire.h
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Entries", &DataList::entries);
@@ -45,17 +44,13 @@ struct DataList {
 
 // The directories that are transferred: alloc/data and <task>/local.
 std::vector<std::string> data_roots(const core::model::Allocation& alloc);
+// Whether a root has a directory, a file or a symbolic link. True if that cannot be found out.
+bool has_data(const AllocDir& dir, const std::vector<std::string>& roots);
 // Whether `path` is one of the roots, or below one.
 bool is_data(const std::vector<std::string>& roots, std::string_view path);
 
 // Lists directories, files and symbolic links. Sockets and devices are skipped.
 core::Result<DataList> list_data(const AllocDir& dir, const std::vector<std::string>& roots);
 core::Result<core::Bytes> read_data(const AllocDir& dir, const std::string& path, std::uint64_t offset);
-// Creates a directory, a link, or an empty file. A file loses its set-user-id and set-group-id bits.
-core::Status make_data(const AllocDir& dir, const DataEntry& entry);
-core::Status write_data(const AllocDir& dir, const std::string& path, std::uint64_t offset,
-                        core::ByteView piece);
-// Sets the times of all that was copied, and makes it durable.
-core::Status finish_data(const AllocDir& dir, const DataList& list);
 
 }  // namespace agent::client

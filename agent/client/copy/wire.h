@@ -20,7 +20,7 @@ namespace agent::client::copy {
 inline constexpr std::string_view kCopyPath = "/v1/client/copy/";
 // After the id of a pairing, for the requests of a standby (../standby_wire.h).
 inline constexpr const char* kStandbySuffix = ".standby";
-// With this header, a node that has the route answers a request for a disk's list with DataList::in_passes.
+// Without this header, a node of release 0.6 answers the request for a disk with a list of its files.
 inline constexpr const char* kPassesHeader = "X-Nomad-Passes";
 inline constexpr std::uint64_t kBlocksPerRead = 64;
 

@@ -33,7 +33,6 @@ DiskCopy::Output DiskCopy::step(const Input& input, Now now) {
 }
 
 void DiskCopy::on_located(Located located) {
-  has_tunnel_ = located == Located::with_tunnel;
   if (located == Located::gone)
     end_ = Error{Errc::not_found, model::kDataNodeGone};
   else if (located == Located::unknown)
@@ -44,13 +43,13 @@ void DiskCopy::on_located(Located located) {
 
 void DiskCopy::ask() {
   ask_at_.reset();
-  outbox_.call(last_ = Ask{through_servers_, has_tunnel_ && !through_servers_});
+  outbox_.call(last_ = Ask{through_servers_});
 }
 
 void DiskCopy::on_asked(const Result<Asked>& asked, Instant now) {
   using enum Asked::Answer;
   const bool reached = asked.ok() && (asked->answer == ready || asked->answer == running);
-  if (!reached && has_tunnel_ && !std::exchange(through_servers_, true)) return ask();
+  if (!reached && !std::exchange(through_servers_, true)) return ask();
   if (!asked.ok()) return ask_again(asked.error(), now);
   if (asked->answer == running) return ask_again({Errc::unavailable, "its tasks are still running"}, now);
   if (asked->answer == refused) return fail({Errc::unavailable, asked->text});

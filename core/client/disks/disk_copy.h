@@ -20,15 +20,13 @@ class DiskCopy {
   // Asks the servers which node has the data.
   struct Locate {};
   enum class Located {
-    unknown,      // the server does not know the new allocation yet
-    gone,         // no node that responds has it
-    port_only,    // the servers open no tunnels
-    with_tunnel,  // it can also be reached through them
+    unknown,  // the server does not know the new allocation yet
+    gone,     // no node that responds has it
+    found,
   };
   // Asks that node whether it gives the data now.
   struct Ask {
     bool through_servers = false;
-    bool briefly = false;  // there is another way, so do not wait long
   };
   struct Asked {
     enum class Answer { ready, running, gone, refused } answer = Answer::ready;
@@ -62,7 +60,7 @@ class DiskCopy {
   Outbox<Request> outbox_;
   Request last_;
   std::optional<Status> end_;
-  bool has_tunnel_ = false, through_servers_ = false;
+  bool through_servers_ = false;
   Instant patience_ends_;
   std::optional<Instant> ask_at_;
 };

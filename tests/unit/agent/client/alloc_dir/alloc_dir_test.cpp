@@ -185,13 +185,13 @@ TEST_CASE("an allocation takes over the data of the one before it, once, and not
   CHECK(next.destroy().ok());
 }
 
-TEST_CASE("data from another node brings no set-user-id program", "[alloc_dir]") {
+TEST_CASE("only what is below the roots counts as data", "[alloc_dir]") {
   DirRig rig;
-  DataEntry entry;
-  entry.path = "web/local/tool";
-  entry.mode = S_IFREG | 06755;
-  REQUIRE(make_data(rig.dir, entry).ok());
-  CHECK(mode_of(rig.dir.path() + "/web/local/tool") == 0755);
+  const std::vector<std::string> roots{"alloc/data", "web/local", "missing/local"};
+  CHECK_FALSE(has_data(rig.dir, roots));
+  REQUIRE(::mkdir((rig.dir.path() + "/web/local/cache").c_str(), 0700) == 0);
+  CHECK(has_data(rig.dir, roots));
+  CHECK_FALSE(has_data(rig.dir, {"alloc/data"}));
 }
 
 TEST_CASE("data is not cleared through a link in place of a directory", "[alloc_dir]") {
