@@ -10,10 +10,7 @@ namespace core::server {
 namespace {
 
 constexpr CommandRow kAlertsCommands[] = {command_row<AddSilence>(), command_row<RemoveSilence>(),
-                                          command_row<StoreLedger>(), command_row<StoreReceiver>(),
-                                          command_row<RemoveReceiver>()};
-constexpr WrittenRecords kWrittenAlertRecords[] = {{health::kSilenceRecords, check_silence_record},
-                                                   {health::kLedgerRecords, check_ledger_record}};
+                                          command_row<StoreReceiver>(), command_row<RemoveReceiver>()};
 
 // It is not among the leader's duties: any server announces that there is no leader.
 AlertDuty& alerts_of(State& s) { return s.features.get<AlertDuty>(); }
@@ -75,7 +72,6 @@ constexpr Duty kAlertDuties[] = {
 }  // namespace
 
 extern const FeatureTable kAlertsTable{.commands = kAlertsCommands,
-                                       .written_records = kWrittenAlertRecords,
                                        .duties = kAlertDuties,
                                        .isolate_trial = forget_receivers,
                                        .start = start_alerts,

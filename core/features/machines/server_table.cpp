@@ -4,7 +4,6 @@
 #include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/ca_rotation.h"
 #include "core/features/machines/membership/member_commands.h"
-#include "core/features/machines/membership/members.h"
 #include "core/features/machines/membership/removal_command.h"
 #include "core/features/machines/removal/removals.h"
 #include "core/features/machines/removal/stranded.h"
@@ -18,8 +17,6 @@ constexpr CommandRow kMachinesCommands[] = {
     command_row<RemoveMachine>(),  command_row<RotateCa>(),    command_row<CancelCaRotation>(),
     command_row<CompleteCaStep>(), command_row<IssueTicket>(), command_row<RevokeTicket>(),
     command_row<AdmitMember>(),    command_row<RenewMember>(), command_row<RevokeMember>()};
-constexpr WrittenRecords kWrittenMachineRecords[] = {{model::kTicketRecords, check_ticket_record},
-                                                     {model::kMemberRecords, check_member_record}};
 
 constexpr ProcedureSteps kMachineProcedures[] = {
     {procedures::Kind::removal, next_in_removal,
@@ -111,7 +108,6 @@ std::optional<Instant> next_backup(const State& s) {
 }  // namespace
 
 extern const FeatureTable kMachinesTable{.commands = kMachinesCommands,
-                                         .written_records = kWrittenMachineRecords,
                                          .procedures = kMachineProcedures,
                                          .warn_of_purge = warn_of_stranded,
                                          .outlast_restore = keep_membership,

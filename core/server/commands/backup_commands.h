@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The writes of a backup (core/features/machines/backup/backup_duty.h). Only servers send them, from kLevel4
-// on.
+// The writes of a backup (core/features/machines/backup/backup_duty.h). Only servers send them.
 #pragma once
 
 #include "core/base/feature_level.h"

@@ -32,7 +32,7 @@ struct CommandRow {
   // A row has exactly one of the next three.
   // As those of commands.h. It may move from the command.
   Result<std::variant<Write, Answer>> (*prepare)(std::any& command, Setting&) = nullptr;
-  // For a command that only changes records, and that leaders before kLevel4 lack: see record_commands.h.
+  // For a command that only changes records.
   Result<model::Event> (*decide)(const std::any& command, const model::StateView&, WallTime) = nullptr;
   // For a report that the leader keeps in memory, and does not write.
   Status (*take_report)(State&, const std::any& command) = nullptr;

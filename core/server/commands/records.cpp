@@ -8,17 +8,13 @@
 #include <algorithm>
 
 #include "core/model/access/acl_enforcement.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/scheduler_config.h"
 #include "core/model/volume/csi_rules.h"
 #include "core/model/volume/dynamic_host_volume.h"
 #include "core/server/cluster/autopilot_settings.h"
-#include "core/server/cluster/backups.h"
-#include "core/server/commands/record_commands.h"
 #include "core/server/commands/replication.h"
-#include "core/server/feature_table.h"
 
 namespace core::server {
 namespace {
@@ -28,24 +24,6 @@ using model::RecordKind;
 const Error kWrittenWithJobs{Errc::denied,
                              "scaling events cannot be written directly: they change only with their job"};
 const Error kWrittenByServers{Errc::denied, "only servers may change the cluster's internal records"};
-
-Status check_stores_facts(const Setting& s) {
-  if (model::cluster_level(s.view) >= kLevel3) return Unit{};
-  return Error{Errc::conflict,
-               "until all servers are upgraded, each server's acl.enabled decides whether it enforces ACLs"};
-}
-
-const WrittenRecords* written_by_feature(const model::RecordKey& record) {
-  return find_row(&Feature::server, &FeatureTable::written_records,
-                  [&](const auto& row) { return record.name.starts_with(row.prefix); });
-}
-
-// Servers send these records as they are to be stored while the cluster is below kLevel4.
-Status check_enrollment_record(const model::RecordKey& record, const Setting& s) {
-  if (record != kBackupRecord && record != kRecoveryRecord && written_by_feature(record) == nullptr)
-    return kWrittenByServers;
-  return check_stores_records(s.view);
-}
 
 // The record as it is to be stored: checked, and with its digest.
 template <class T>
@@ -105,18 +83,11 @@ Result<model::Record> checked_record(const model::Record& given, const Setting& 
     case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:
-      if (key(given) == model::kServerConditionsRecord && model::cluster_level(s.view) >= kLevel4) {
+      if (key(given) == model::kServerConditionsRecord) {
         TRY(const auto conditions, from_json<model::ServerConditions>(given.doc.text));
         return model::server_conditions_record(conditions);
       }
-      if (key(given) != model::kAclEnforcedRecord) {
-        TRY(check_enrollment_record(key(given), s));
-        const auto* row = written_by_feature(key(given));
-        if (const auto checked = row != nullptr ? row->check(given) : ok_status(); !checked.ok())
-          return within("cannot store the record " + quoted(given.name), checked.error());
-        return given;
-      }
-      TRY(check_stores_facts(s));
+      if (key(given) != model::kAclEnforcedRecord) return kWrittenByServers;
       return model::acl_enforced_record();
   }
   UNREACHABLE();
@@ -187,7 +158,7 @@ Status check_removal(const model::RecordKey& record, const Setting& s,
     case RecordKind::problem:
       return kWrittenByServers;
     case RecordKind::cluster:
-      return record == model::kAclEnforcedRecord ? check_stores_facts(s) : check_enrollment_record(record, s);
+      return record == model::kAclEnforcedRecord ? ok_status() : kWrittenByServers;
   }
   UNREACHABLE();
 }

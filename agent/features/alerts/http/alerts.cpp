@@ -86,8 +86,7 @@ core::Status add_silence(const Call& call) {
   const auto silence = alerts_of(call).new_silence(
       {.id = {}, .name = body.name, .ns = body.ns, .kind = body.kind, .until = {}, .comment = body.comment},
       *duration);
-  TRY(auto command, alerts_of(call).for_leader(cs::AddSilence{silence}));
-  call.write(std::move(command), [silence](const auto&) { return core::to_json(silence); });
+  call.write(cs::AddSilence{silence}, [silence](const auto&) { return core::to_json(silence); });
   return core::ok_status();
 }
 
@@ -96,8 +95,7 @@ void remove_silence(const Call& call) {
     if (!status.ok()) return call.fail(status.error());
     if (std::ranges::find(status->silences, call.id(), &core::health::Silence::id) == status->silences.end())
       return call.fail(404, "silence not found");
-    auto command = alerts_of(call).for_leader(cs::RemoveSilence{call.id()});
-    command.ok() ? call.submit(std::move(*command), answer_empty(call)) : call.fail(command.error());
+    call.submit(cs::RemoveSilence{call.id()}, answer_empty(call));
   });
 }
 

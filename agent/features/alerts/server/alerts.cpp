@@ -4,9 +4,7 @@
 #include "agent/features/alerts/server/mark_file.h"
 #include "core/base/limits/alerts.h"
 #include "core/features/alerts/receiver_commands.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
-#include "core/server/commands/record_commands.h"
 #include "net/tls/certificates.h"
 
 namespace agent::server {
@@ -25,8 +23,6 @@ core::health::AlertsStatus::Rule receiver_status(const core::health::Receiver& r
       view.record({core::model::RecordKind::problem, alert::heartbeat_problem(out.name, "").id});
   if (const auto* problem = failed ? core::model::contents_of<core::health::Problem>(*failed) : nullptr)
     out.heartbeat_error = problem->detail;
-  if (core::model::cluster_level(view) < core::kLevel3)
-    out.error = "alerts are not available until all servers run release " + core::release_of(core::kLevel3);
   const auto* ledger = core::health::stored_ledger(view, out.name);
   if (ledger == nullptr || out.format == core::health::AlertFormat::heartbeat) return out;
   out.queued = ledger->outbox.size();
@@ -97,10 +93,6 @@ void Alerts::write_mark(core::WallTime at) {
           LOG(log_, warn, "cannot note the time; the next outage may be overstated",
               {"error", written.error()});
       }));
-}
-
-core::Result<core::server::Command> Alerts::for_leader(core::server::Command command) const {
-  return core::server::for_cluster_level(std::move(command), *deps_.driver.view(), deps_.loop.wall());
 }
 
 core::health::AlertsStatus Alerts::stored_status() const {

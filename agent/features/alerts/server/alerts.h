@@ -30,8 +30,6 @@ class Alerts final : public FeatureRole {
   bool has_block(const std::string& name) const { return blocks_.contains(name); }
   // Returns the silence with an id and an end time.
   core::health::Silence new_silence(core::health::Silence silence, core::Duration duration);
-  // Converts a command about silences into the form that the leader's release supports.
-  core::Result<core::server::Command> for_leader(core::server::Command command) const;
 
  private:
   struct Block {

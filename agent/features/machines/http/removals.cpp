@@ -6,7 +6,6 @@
 #include "core/features/machines/membership/removal_command.h"
 #include "core/features/machines/removal/machines.h"
 #include "core/features/volumes/moves/planning.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/queries/simulation.h"
 
 namespace agent::http {
@@ -37,7 +36,6 @@ core::Result<cs::JobGroups> unplaced_groups(const core::Result<cs::QueryAnswer>&
 
 void add_stranded(const Call& call, cs::RemovalPlan plan,
                   const std::shared_ptr<const core::model::StateView>& view, const OnRemovalPlan& then) {
-  plan.by_leader = core::model::cluster_level(*view) >= core::kLevel4;
   if (!view->node(plan.machine.node)) {
     plan.stranded = cs::stranded_by(*view, cs::last_node_of(*view, plan.machine));
     return then(plan);
@@ -91,9 +89,6 @@ core::Status start_removal(const Call& call) {
   with_removal_plan(call, request.machine, [call, request](const cs::RemovalPlan& plan) {
     const auto id = plan.machine.id();
     if (plan.done) return answer_removal(call, id);
-    if (!plan.by_leader)
-      return call.fail(
-          {core::Errc::rejected, "the leader removes machines once all servers have release 0.4"});
     if (const auto safe = cs::check_nothing_lost(plan.stranded);
         !safe.ok() && !request.force && !plan.under_way)
       return call.fail(safe.error());

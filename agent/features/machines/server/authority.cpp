@@ -7,10 +7,9 @@
 #include "agent/server/cluster/server_tags.h"
 #include "core/base/digests/digest.h"
 #include "core/base/limits.h"
-#include "core/features/machines/membership/members.h"
+#include "core/features/machines/membership/member_commands.h"
 #include "core/features/network/model/cluster_network.h"
 #include "core/model/stored_record.h"
-#include "core/server/commands/record_commands.h"
 #include "net/secure/keys.h"
 #include "net/tls/member_certificate.h"
 
@@ -75,30 +74,15 @@ void Authority::current(net::uv::Done<CurrentState> done) {
 }
 
 void Authority::write(core::server::Command command, net::uv::Done<core::Unit> done) {
-  if (writes_.size() >= core::limits::kEnrollmentsWaitingMax)
+  if (writes_ >= core::limits::kEnrollmentsWaitingMax)
     return done(core::Error{core::Errc::busy, "too many machines are joining at once"});
-  writes_.push_back({std::move(command), std::move(done)});
-  if (writes_.size() == 1) write_next();
-}
-
-void Authority::write_next() {
-  current([this](const core::Result<CurrentState>& state) {
-    if (!state.ok()) return written(state.error());
-    auto command = core::server::for_cluster_level(writes_.front().command, **state, deps_.loop.wall());
-    if (!command.ok()) return written(command.error());
-    deps_.forwarder.submit(std::move(*command),
-                           lifetime_.guard([this](const core::Result<core::server::Answer>& answer) {
-                             written(answer.ok() ? core::ok_status() : answer.error());
-                           }));
-  });
-}
-
-void Authority::written(const core::Status& status) {
-  if (core::server::submits_again(status, ++writes_.front().conflicts)) return write_next();
-  const auto done = std::move(writes_.front().done);
-  writes_.pop_front();
-  if (!writes_.empty()) deps_.loop.defer(lifetime_.guard([this] { write_next(); }));
-  done(status);
+  ++writes_;
+  deps_.forwarder.submit(
+      std::move(command),
+      lifetime_.guard([this, done = std::move(done)](const core::Result<core::server::Answer>& answer) {
+        --writes_;
+        done(answer.ok() ? core::ok_status() : answer.error());
+      }));
 }
 
 void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t uses, std::string node_pool,
@@ -170,7 +154,7 @@ core::Result<core::server::Admission> Authority::admission(const core::model::St
   return out;
 }
 
-// The request is not authenticated, so its ticket is checked before it may enter the queue of writes.
+// The request is not authenticated, so its ticket is checked before it may reach the leader.
 void Authority::admit(const core::server::AskCertificate& ask, const std::string& from,
                       net::uv::Done<core::server::Admission> done) {
   const auto requested = member_for(ask);
@@ -182,7 +166,7 @@ void Authority::admit(const core::server::AskCertificate& ask, const std::string
   };
   current([=, this](const core::Result<CurrentState>& state) {
     if (!state.ok()) return done(state.error());
-    if (const auto tried = core::server::for_cluster_level(command, **state, deps_.loop.wall()); !tried.ok())
+    if (const auto tried = core::server::decide(command, **state, deps_.loop.wall()); !tried.ok())
       return done(tried.error());
     write(command,
           [=, this](const core::Status& status) { status.ok() ? current(answer) : done(status.error()); });

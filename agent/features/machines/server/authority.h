@@ -3,7 +3,6 @@
 // machines, renews their certificates and removes them.
 #pragma once
 
-#include <deque>
 #include <memory>
 #include <string>
 
@@ -60,18 +59,8 @@ class Authority {
   void current(net::uv::Done<std::shared_ptr<const core::model::StateView>> done);
 
  private:
-  struct Write {
-    core::server::Command command;
-    net::uv::Done<core::Unit> done;
-    int conflicts = 0;
-  };
-
   Authority(Dependencies deps, const config::Config& config, core::Logger logger);
-  // Writes run one at a time. Below kLevel4 they are conditional, and machines that share a ticket would
-  // conflict on its count of uses.
   void write(core::server::Command command, net::uv::Done<core::Unit> done);
-  void write_next();
-  void written(const core::Status& status);
   core::Result<core::server::ClusterMember> member_for(const core::server::AskCertificate& ask) const;
   core::Result<std::string> certify(const core::server::ClusterMember& member, const std::string& key) const;
   core::Result<core::server::Admission> admission(const core::model::StateView& view, const std::string& id,
@@ -84,7 +73,7 @@ class Authority {
   core::Logger log_;
   net::tls::Certificate own_;
   core::Bytes fingerprint_;
-  std::deque<Write> writes_;
+  std::size_t writes_ = 0;  // in flight
   net::uv::Lifetime lifetime_;
 };
 

@@ -124,10 +124,10 @@ void Backups::write_kit(const std::string& public_key, core::Index renews, net::
     if (!gathered.ok()) return done(gathered);
     const auto sealed = sealed_kit(public_key);
     if (!sealed.ok()) return done(sealed.error());
-    deps_.forwarder.submit(
-        core::server::sealing_command(*deps_.driver.view(), {{public_key, *sealed}, renews}),
-        lifetime_.guard(
-            [done](const auto& written) { done(written.ok() ? core::ok_status() : written.error()); }));
+    deps_.forwarder.submit(core::server::SealRecoveryKit{{{public_key, *sealed}, renews}},
+                           lifetime_.guard([done](const auto& written) {
+                             done(written.ok() ? core::ok_status() : written.error());
+                           }));
   }));
 }
 

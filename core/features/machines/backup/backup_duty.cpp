@@ -6,7 +6,6 @@
 
 #include "core/features/images/server/placing.h"
 #include "core/features/machines/backup/saved_images.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/model/stored_record.h"
 #include "core/server/cluster/backups.h"
@@ -25,23 +24,7 @@ Index kit_index(const model::StateView& view) {
   return record ? record->modify_index : Index{};
 }
 
-Command noting_command(const model::StateView& view, const BackupStatus& before,
-                       const BackupStatus& attempt) {
-  if (model::cluster_level(view) >= kLevel4) return NoteBackup{{attempt}};
-  ChangeRecords command;
-  command.change.records.push_back(cluster_record(kBackupRecord, to_json(before.after(attempt))));
-  return command;
-}
-
 }  // namespace
-
-Command sealing_command(const model::StateView& view, model::RecoveryKitSealed sealed) {
-  if (model::cluster_level(view) >= kLevel4) return SealRecoveryKit{std::move(sealed)};
-  ChangeRecords command;
-  if (sealed.renews != Index{}) command.change.only_if.push_back({kRecoveryRecord, sealed.renews});
-  command.change.records.push_back(cluster_record(kRecoveryRecord, to_json(sealed.kit)));
-  return command;
-}
 
 BackupStatus BackupDuty::status(const model::StateView& view) const {
   const auto record = view.record(kBackupRecord);
@@ -106,8 +89,8 @@ void BackupDuty::on(const backup::Done& in, const Moment& at, backup::Output& ou
       return ok ? seal(at, out) : note(kSealingFailed + error, at, out);
     case Stage::sealing:
       if (!ok) return note(kSealingFailed + error, at, out);
-      return enter(Stage::writing_kit,
-                   backup::Submit{sealing_command(at.view, {{run.public_key, in.text}, run.kit})}, out);
+      return enter(Stage::writing_kit, backup::Submit{SealRecoveryKit{{{run.public_key, in.text}, run.kit}}},
+                   out);
     case Stage::writing_kit:
       if (!ok && in.status.error().code == Errc::conflict) return begin_again(at, out);
       if (!ok) return note(kSealingFailed + error, at, out);
@@ -226,9 +209,8 @@ void BackupDuty::note(std::string error, const Moment& at, backup::Output& out) 
   attempt.every = schedule_.every;
   if (!attempt.saved.at.set()) attempt.attempted = {at.wall};
   attempt.error = std::move(error);
-  auto command = noting_command(at.view, status(at.view), attempt);
   unnoted_ = attempt;
-  enter(Stage::noting, backup::Submit{std::move(command)}, out);
+  enter(Stage::noting, backup::Submit{NoteBackup{{attempt}}}, out);
 }
 
 }  // namespace core::server

@@ -97,9 +97,6 @@ class BackupDuty {
   std::optional<model::BackupStatus> unnoted_;
 };
 
-// The command that stores a kit. Below kLevel4 it is one that a leader of release 0.3 knows.
-Command sealing_command(const model::StateView& view, model::RecoveryKitSealed sealed);
-
 // What a server keeps of its backups in State::features. Any server makes one on request.
 struct ServerBackups {
   BackupDuty duty;

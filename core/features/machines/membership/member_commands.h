@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// Commands about join tickets and members. Only servers send them, each through for_cluster_level()
-// (core/server/commands/record_commands.h).
+// Commands about join tickets and members. Only servers send them.
 #pragma once
 
 #include <array>

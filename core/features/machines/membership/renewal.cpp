@@ -15,7 +15,7 @@ constexpr Duration kRenewalQuiet = 2s;
 constexpr Duration kRenewalReview = 1min;
 // The longest pause after a failure while the cluster may be waiting for this agent.
 constexpr Duration kRotationRetry = 3s;
-// The retry interval if the servers have release 0.3, which does not support AskStanding.
+// The retry interval if the certificate does not come from `cluster join`, and so has no standing.
 constexpr Duration kStandingUnsupportedRetry = 10s;
 // The tolerance when comparing the expiry in the member's record with the certificate's. They come from
 // different clocks and moments.

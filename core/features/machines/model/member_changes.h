@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The changes that the events about tickets and members make to the records. The leader calls these functions
-// to refuse a command early, and the state machine calls them to apply the event. Below kLevel4 their result
-// itself is written to the log, and its conditions keep two writers from overwriting each other.
+// to refuse a command early, and the state machine calls them to apply the event.
 //
 // The texts of refusals are stored in the replicated state; do not reword them.
 #pragma once

@@ -44,7 +44,7 @@ struct RemovalPlan {
   bool done = false;         // the machine has been removed already
   bool under_way = false;    // its removal has been started
   std::vector<Stranded> stranded = {};
-  bool by_leader = false;  // the cluster's feature level allows RemoveMachine
+  bool by_leader = true;  // without it, the command of release 0.6 takes the steps itself
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Machine", &RemovalPlan::machine);
@@ -59,7 +59,7 @@ struct RemovalPlan {
 };
 
 // `text` is a name, the id of a member, node or server, or a prefix of at least eight characters of such an
-// id. The plan's `stranded` and `by_leader` are left for the caller to set. Errc::invalid if no machine or
+// id. The plan's `stranded` is left for the caller to set. Errc::invalid if no machine or
 // several match, or if the other servers would have no healthy majority.
 Result<RemovalPlan> plan_removal(const Inventory& inventory, std::string_view text);
 

@@ -34,7 +34,7 @@ void ScheduledBackups::meddle() {
   if (node == nullptr || node->paused()) return;
   if (rng_.chance(300)) return tell_backups(*node, {backup::Asked{1}});
   const auto kit = kKitWithoutKeys + std::to_string(++kits_);
-  node->submit(core::server::sealing_command(*node->server().view(), {{"key", kit}, {}}), [](const auto&) {});
+  node->submit(core::server::SealRecoveryKit{{{"key", kit}, {}}}, [](const auto&) {});
 }
 
 void ScheduledBackups::carry_out(Node& node, const backup::Output& out) {

@@ -5,7 +5,6 @@
 
 #include "core/features/machines/backup/saved_images.h"
 #include "core/model/cluster/cluster.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/stored_records.h"
@@ -18,10 +17,7 @@ using namespace std::chrono_literals;
 namespace {
 
 struct BackingUp {
-  explicit BackingUp(FeatureLevel level = kLevel4) {
-    put(model::level_record(level));
-    put_kit();
-  }
+  BackingUp() { put_kit(); }
   Index put(model::Record record) {
     const auto index = record.modify_index = cluster.index().next();
     cluster.apply({{index, model::RecordChanged{stored_record(std::move(record))}}});
@@ -90,8 +86,7 @@ struct BackingUp {
 }  // namespace
 
 TEST_CASE("a backup is pruned and noted only after it was stored", "[server][backup]") {
-  const auto level = GENERATE(kLevel3, kLevel4);
-  BackingUp b(level);
+  BackingUp b;
   b.until_saving();
   b.done();
   REQUIRE(b.asks<backup::Store>());
@@ -104,7 +99,7 @@ TEST_CASE("a backup is pruned and noted only after it was stored", "[server][bac
     b.done();
   }
   SECTION("it is not") { b.done({Error{Errc::io, error = "no room"}}); }
-  CHECK(b.command().is<NoteBackup>() == (level == kLevel4));
+  CHECK(b.command().is<NoteBackup>());
   b.done({Error{Errc::no_leader, "No cluster leader"}});
   REQUIRE(b.out.ended.size() == 1);
   CHECK(b.out.ended[0].ticket == 7);

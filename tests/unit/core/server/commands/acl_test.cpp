@@ -217,10 +217,8 @@ TEST_CASE("a binding rule belongs to an auth method, and goes with it", "[server
   CHECK(absent.error().code == Errc::not_found);
 }
 
-TEST_CASE("that ACLs are enforced is stored only once all servers can apply it", "[server][acl]") {
+TEST_CASE("that ACLs are enforced can be stored and removed, unlike the level", "[server][acl]") {
   Chancery c;
-  CHECK_THAT(c.refused(acl_enforced_record()), Catch::Contains("until all servers are upgraded"));
-  c.store(level_record(kLevel3));
   CHECK(key(c.written(acl_enforced_record()).records.at(0)) == kAclEnforcedRecord);
   CHECK(c.ask({.only_if = {}, .records = {}, .removed = {kAclEnforcedRecord}}).ok());
   CHECK_FALSE(c.ask({.only_if = {}, .records = {}, .removed = {kLevelRecord}}).ok());

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 // Commands about tickets, members and nodes, decided by the leader and applied by the state machine.
-#include "core/features/machines/membership/members.h"
-
 #include <catch2/catch.hpp>
 
 #include "core/features/alerts/commands.h"
 #include "core/features/machines/membership/enrollment.h"
+#include "core/features/machines/membership/member_commands.h"
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
-#include "core/server/commands/record_commands.h"
 #include "core/server/nodes/identity.h"
 #include "tests/support/builders.h"
 #include "tests/unit/store/state/feed.h"
@@ -21,8 +19,7 @@ namespace model = core::model;
 namespace {
 
 struct Enrolling : test::Fed {
-  explicit Enrolling(core::FeatureLevel level = core::kLevel4) { raise(level); }
-  void raise(core::FeatureLevel level) { done(model::RecordsChanged{{}, {model::level_record(level)}, {}}); }
+  Enrolling() { done(model::RecordsChanged{{}, {model::level_record(core::kOldestLevel)}, {}}); }
 
   template <class Typed>
   core::Result<Prepared> decide(Typed command) {
@@ -92,7 +89,7 @@ struct Enrolling : test::Fed {
 }  // namespace
 
 TEST_CASE("a ticket admits with its own role, until it is used up, revoked or expired", "[server][members]") {
-  Enrolling c(GENERATE(core::kLevel3, core::kLevel4));
+  Enrolling c;
   REQUIRE(c.run(c.ticket("once", MemberRole::client, 1)) == "");
   CHECK_THAT(c.run(c.admission("guess", "k1")), Contains("does not know"));
   CHECK(c.run(c.admission("once", "k1")) == "");
@@ -106,7 +103,7 @@ TEST_CASE("a ticket admits with its own role, until it is used up, revoked or ex
 }
 
 TEST_CASE("two admissions in flight cannot both spend the last use of a ticket", "[server][members]") {
-  Enrolling c(GENERATE(core::kLevel3, core::kLevel4));
+  Enrolling c;
   REQUIRE(c.run(c.ticket("secret", MemberRole::client, 1)) == "");
   const auto first = c.decide(c.admission("secret", "k1")), second = c.decide(c.admission("secret", "k2"));
   REQUIRE(second.ok());
@@ -117,7 +114,7 @@ TEST_CASE("two admissions in flight cannot both spend the last use of a ticket",
 }
 
 TEST_CASE("only the machine itself, with a ticket of its role, replaces a member", "[server][members]") {
-  Enrolling c(GENERATE(core::kLevel3, core::kLevel4));
+  Enrolling c;
   REQUIRE(c.run(c.ticket("server", MemberRole::server)) == "");
   REQUIRE(c.run(c.ticket("client", MemberRole::client)) == "");
   const auto join = [&](const std::string& secret, const std::string& key, const std::string& from) {
@@ -134,7 +131,7 @@ TEST_CASE("only the machine itself, with a ticket of its role, replaces a member
 }
 
 TEST_CASE("a removed member is not renewed, and one that a restore has lost is", "[server][members]") {
-  Enrolling c(GENERATE(core::kLevel3, core::kLevel4));
+  Enrolling c;
   const RenewMember renewal{{"k1", "host", MemberRole::client, "10.0.0.1:4646", {}}};
   CHECK(c.run(renewal) == "");
   const auto in_flight = c.decide(renewal);
@@ -143,29 +140,18 @@ TEST_CASE("a removed member is not renewed, and one that a restore has lost is",
   CHECK_THAT(c.run(renewal), Contains("was removed"));
 }
 
-TEST_CASE("below level 4 a server sends records, which the leader validates", "[server][members]") {
-  Enrolling c(core::kLevel3);
-  const auto sent = [&](Command command) {
-    return for_cluster_level(std::move(command), c.view(), c.feed.time());
-  };
+TEST_CASE("members are not written as plain records", "[server][members]") {
+  Enrolling c;
+  c.add_clients();
+  CHECK_THAT(c.run(ChangeRecords{{{}, {*c.view().record(member_key("k1"))}, {}}}), Contains("only servers"));
+  CHECK_THAT(c.run(ChangeRecords{{{}, {}, {member_key("k1")}}}), Contains("only servers"));
+}
+
+TEST_CASE("a silence is removed once", "[server][alerts]") {
+  Enrolling c;
   const core::health::Silence silence{
       .id = "s1", .ns = "", .kind = "", .until = {c.feed.time()}, .comment = ""};
-  for (const auto& command :
-       std::vector<Command>{c.ticket("secret", MemberRole::client), c.admission("secret", "k1"),
-                            AddSilence{silence}, StoreLedger{"hook", {}, {}}}) {
-    auto records = sent(command).value().as<ChangeRecords>();
-    auto damaged = records;
-    damaged.change.records.back().doc.text = "[1]";
-    CHECK_THAT(c.run(damaged), Contains("cannot store the record"));
-    CHECK(c.run(records) == "");
-  }
-  CHECK(c.member("k1").name == "host");
-  auto pooled = c.ticket("pooled", MemberRole::client);
-  pooled.ticket.node_pool = "edge";
-  CHECK_THAT(sent(pooled).error().detail, Contains("needs release 0.4"));
-  c.raise(core::kLevel4);
-  CHECK(sent(pooled).value().is<IssueTicket>());
-  CHECK_THAT(c.run(StoreLedger{"hook", {}, {}}), Contains("changed meanwhile"));
+  CHECK(c.run(AddSilence{silence}) == "");
   CHECK(c.run(RemoveSilence{"s1"}) == "");
   CHECK(c.run(RemoveSilence{"s1"}) == "silence not found");
 }
@@ -216,12 +202,11 @@ TEST_CASE("a node takes another certificate only when its own has ended", "[serv
   CHECK(c.member("k1").node.empty());
 }
 
-TEST_CASE("a heartbeat binds a node of release 0.3, and a renewal keeps it", "[server][members]") {
-  Enrolling c(core::kLevel3);
+TEST_CASE("a heartbeat binds a node that has no member, and a renewal keeps it", "[server][members]") {
+  Enrolling c;
   c.add_clients();
-  REQUIRE(c.run(c.registration(1, "k1", "")) == "");
+  REQUIRE(c.run(c.registration(1, "", "")) == "");
   CHECK(c.member("k1").node.empty());
-  c.raise(core::kLevel4);
   CHECK(c.run(c.heartbeat(1, "k1", "")) == "");
   CHECK(std::holds_alternative<Answer>(c.decide(c.heartbeat(1, "k1", "")).value()));
   CHECK(c.run(RenewMember{{"k1", "host", MemberRole::client, "10.0.0.1:4646", {}, false, c.node_id(2)}}) ==
