@@ -107,7 +107,6 @@ void CatalogueCopy::listed(const core::Result<QueryAnswer>& answer) {
   auto before = std::exchange(services_, {});
   pause_ = kPauseMin;
   for (const auto& version : *versions) {
-    if (version.instances == 0) continue;  // servers of earlier releases list no versions
     pause_ += kPausePerInstance * static_cast<std::int64_t>(version.instances);
     ServiceName name{version.ns, version.name};
     auto known = before.extract(name);

@@ -251,7 +251,6 @@ void Client::on(const HeartbeatAnswered& in, Now now, Output& out) {
   if (const auto heard = contact_.heard_at(); heard && now.at - *heard > 2 * std::max(in.ttl, contact_.ttl()))
     LOG(log_, warn, "missed heartbeat", {"since_last", now.at - *heard}, {"heartbeat_ttl", in.ttl});
   contact_.on_heartbeat(in.ttl, now);
-  follow_level(in.servers.level);
   presence_.on_answered(in.ttl);
   renew_leases(out);
   assignments_.on_heard(now);

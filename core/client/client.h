@@ -126,9 +126,6 @@ class Client {
   void stop_disconnected(Now now, Output& out);
   std::optional<Instant> disconnect_deadline(const AllocRunner& runner) const;
 
-  // conditions/client_conditions.cpp
-  void follow_level(FeatureLevel level);
-
   // client_restore.cpp
   static bool keeps_data(const model::Allocation& alloc);
   bool dropped_by_restore(const AllocRunner& runner) const;
@@ -169,7 +166,6 @@ class Client {
   bool removed_ = false;  // from the cluster, until a registration succeeds
   bool halting_ = false;  // all allocations are to stop, and have not been told yet
   Instant collect_at_ = Instant::min();
-  FeatureLevel servers_level_;
   Index epoch_;  // of the newest assignments
   std::set<AllocId> mounted_;
   std::set<AllocId> ending_plugins_;       // storage plugins that are to stop when nothing needs them

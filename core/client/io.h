@@ -43,7 +43,7 @@ struct Now {
 
 // ---- in: the servers -----------------------------------------------------------------------------
 
-// What comes with the answer to a registration or a heartbeat. Servers before kLevel4 say neither.
+// What comes with the answer to a registration or a heartbeat.
 struct ServersSay {
   FeatureLevel level = {};                  // of the cluster
   std::optional<Duration> clock_lead = {};  // of their clock over this machine's

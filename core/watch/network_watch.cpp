@@ -35,11 +35,10 @@ void NetworkWatch::on_query(bool answered, const std::string& servers, Instant n
   ++unanswered_->queries;
 }
 
-// Servers below kLevel5 cannot decode a node with these conditions.
-bool NetworkWatch::update(model::Conditions& conditions, FeatureLevel level, Instant now) const {
+bool NetworkWatch::update(model::Conditions& conditions, Instant now) const {
   using model::ConditionKind;
   std::optional<model::Condition> blocked, resolver;
-  if (level >= kLevel5 && !closed_.empty()) {
+  if (!closed_.empty()) {
     std::string ports;
     for (const auto& [port, chain] : closed_) ports += (ports.empty() ? "" : ", ") + std::to_string(port);
     blocked = {.kind = ConditionKind::ports_blocked,
@@ -48,7 +47,7 @@ bool NetworkWatch::update(model::Conditions& conditions, FeatureLevel level, Ins
                .detail = std::format("chain {} admits no visitor to TCP port{} {}", closed_.begin()->second,
                                      closed_.size() > 1 ? "s" : "", ports)};
   }
-  if (level >= kLevel5 && unanswered_ && unanswered_->queries >= kUnansweredQueries &&
+  if (unanswered_ && unanswered_->queries >= kUnansweredQueries &&
       unanswered_->last - unanswered_->first >= kResolverSilent &&
       now - unanswered_->last < kQueriesForgotten)
     resolver = {.kind = ConditionKind::resolver,

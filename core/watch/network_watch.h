@@ -5,7 +5,6 @@
 #include <map>
 #include <set>
 
-#include "core/base/feature_level.h"
 #include "core/model/node/condition.h"
 
 namespace core::watch {
@@ -21,8 +20,8 @@ class NetworkWatch {
   // The outcome of a query that was forwarded for a task.
   void on_query(bool answered, const std::string& servers, Instant now);
 
-  // Brings the node's conditions up to date, and returns whether they have changed. `level`: the cluster's.
-  bool update(model::Conditions& conditions, FeatureLevel level, Instant now) const;
+  // Brings the node's conditions up to date, and returns whether they have changed.
+  bool update(model::Conditions& conditions, Instant now) const;
 
  private:
   struct Unanswered {

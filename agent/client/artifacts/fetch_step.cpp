@@ -52,8 +52,7 @@ Result<Identity> fetcher_of(const core::model::ArtifactSource& source) {
 Result<std::optional<Identity>> owner_of(const TaskSpec& spec, const core::model::Artifact& artifact) {
   if (::geteuid() != 0) return std::optional<Identity>();
   const auto user = artifact.chown.value_or(false) ? spec.env.replace(spec.task->user) : std::string();
-  // As in Nomad they are root's. A task that runs as a user of this host may change them, as it could in
-  // release 0.2.
+  // As in Nomad they are root's. A task that runs as a user of this host may change them.
   const auto& driver = spec.task->driver;
   const bool for_root =
       core::model::is_container_driver(driver) || (driver == "raw_exec" && spec.task->user.empty());

@@ -59,7 +59,7 @@ core::Result<TokenResponse> identity_in(const core::Result<core::server::SignedI
                        "the servers did not sign a workload identity for Consul: " +
                            (answer.ok() ? "the servers run another release" : answer.error().detail)};
   const auto& identity = answer->identities.front();
-  // Servers of release 0.2 answer "task not found" for the services of a group.
+  // The servers answer "task not found" for a service of the group that has no identity.
   if (identity.refused == "identity not found" || identity.refused == "task not found")
     return TokenResponse(std::string());
   if (!identity.refused.empty()) return core::Error{core::Errc::not_found, identity.refused};

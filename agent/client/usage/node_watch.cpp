@@ -249,9 +249,8 @@ void NodeWatch::watch_network() {
         lifetime_.guard([this](const core::Result<Closed>& closed) {
           network_.on_firewall(closed.ok() ? *closed : Closed(), loop_.now());
         }));
-  driver_.change_node([this](core::model::Node& node) {
-    return level_ && network_.update(node.conditions, *level_, loop_.now());
-  });
+  driver_.change_node(
+      [this](core::model::Node& node) { return network_.update(node.conditions, loop_.now()); });
 }
 
 void NodeWatch::on_exit(const core::client::TaskTransition& exit) {
@@ -261,10 +260,6 @@ void NodeWatch::on_exit(const core::client::TaskTransition& exit) {
 
 void NodeWatch::hear(const core::client::ServersSay& servers) {
   if (servers.clock_lead && machine_.on_clock(-*servers.clock_lead, loop_.now())) publish();
-  // Below kLevel4 the servers have dropped the conditions of the registration.
-  const auto before = std::exchange(level_, servers.level);
-  if (before && *before < core::kLevel4 && servers.level >= core::kLevel4)
-    driver_.change_node([](const core::model::Node& node) { return !node.conditions.empty(); });
 }
 
 // Deferred, since it may be called from within the link to the servers.

@@ -64,7 +64,6 @@ class NodeWatch {
   bool own_disk_full_ = false;  // that of directories_, not of a host volume
   core::WallTime began_;
   core::Instant flushed_at_;
-  std::optional<core::FeatureLevel> level_;  // of the cluster
   core::client::TaskWatch tasks_;
   core::watch::MachineWatch machine_;
   core::watch::DiskCause disk_cause_;

@@ -72,11 +72,11 @@ std::string straggler_names(const std::vector<core::model::CaStraggler>& machine
 std::string waiting_sentence(const CaRotationStatus& status) {
   if (status.waiting.empty()) return "";
   return "Waiting for " + straggler_names(status.waiting) +
-         ". A machine that is down, runs release 0.3 or lacks tls.auto_renew does not answer. " +
+         ". A machine that is down or lacks tls.auto_renew does not answer. " +
          (!status.servers_suffice
               ? "More than half of the servers must: start them, or remove those that are lost."
           : status.forced ? "The rotation will go on without them."
-                          : "Start, upgrade or remove them, or go on without them with -force.");
+                          : "Start or remove them, or go on without them with -force.");
 }
 
 void print_left_behind(const Call& call, const CaRotationStatus& status) {
@@ -130,10 +130,6 @@ core::Result<int> rotate_ca(Call& call) {
                      : cancels
                          ? call.api.remove(kRotationPath)
                          : call.api.put(kRotationPath, std::format(R"({{"Force":{}}})", call.has("force")));
-  if (!reply.ok() && reply.error().code == core::Errc::not_found)
-    return core::Error{core::Errc::unsupported,
-                       "Replacing the CA needs release 0.4 on all servers, and the server at " +
-                           call.api.address() + " runs an earlier one"};
   TRY(auto status, decoded<CaRotationStatus>(reply));
   TRY(const bool stored, remember_authority(call, status));
   if (!stored && !looks && !cancels)

@@ -25,8 +25,7 @@ core::Status change_permission(const Call& call, const std::string& state_dir, b
   const auto agent = find_local_agent(cm::kFolder, state_dir);
   if (!agent.ok() && agent.error().code == core::Errc::not_found)
     return core::Error{core::Errc::not_found,
-                       "Found no running agent of release 0.6 or later, other than one with -dev. Run this "
-                       "on the machine, as "
+                       "Found no running agent, other than one with -dev. Run this on the machine, as "
                        "its agent's user: usually with sudo."};
   if (!agent.ok()) return agent.error();
   const auto file = agent->folder / cm::kAllowedFile;

@@ -24,8 +24,6 @@ constexpr std::size_t kOutsidersShown = 20;
 
 core::Result<NetworkStatus> network_in(const Call& call, const char* failing,
                                        const core::Result<Reply>& reply) {
-  if (!reply.ok() && reply.error().code == core::Errc::not_found)
-    return core::Error{core::Errc::unsupported, "The cluster network needs release 0.4 on all servers"};
   if (!reply.ok()) return core::within(failing, reply.error());
   return call.shown<NetworkStatus>(failing, reply->body.root());
 }

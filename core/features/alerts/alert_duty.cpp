@@ -8,7 +8,6 @@
 #include "core/base/limits/alerts.h"
 #include "core/features/alerts/rules.h"
 #include "core/health/problems.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/backups.h"
 
 namespace core::server {
@@ -156,8 +155,7 @@ void AlertDuty::on_change(const model::Change& change) {
   if (record == nullptr || record->kind != model::RecordKind::cluster) return;
   const bool silence = record->name.starts_with(health::kSilenceRecords);
   if (silence) silences_at_ = Instant{};
-  news_ = news_ || silence || record->name.starts_with(health::kLedgerRecords) ||
-          key(*record) == model::kLevelRecord;
+  news_ = news_ || silence || record->name.starts_with(health::kLedgerRecords);
 }
 
 void AlertDuty::follow_problems(const Moment& at) {
@@ -231,7 +229,7 @@ AlertDuty::Actions AlertDuty::advance(const Moment& at) {
     beat(channel, at, out);
     if (channel.rule.format == health::AlertFormat::heartbeat) continue;
     watch_leader(channel, at, out);
-    if (led_ && model::cluster_level(at.view) >= kLevel3) lead(channel, at, out);
+    if (led_) lead(channel, at, out);
   }
   if (led_) report_receivers(at);
   return out;
@@ -240,8 +238,7 @@ AlertDuty::Actions AlertDuty::advance(const Moment& at) {
 void AlertDuty::report_receivers(const Moment& at) {
   std::vector<health::Problem> problems;
   for (const auto& channel : channels_) {
-    if (channel.heartbeat && !channel.heartbeat->failure().empty() &&
-        model::cluster_level(at.view) >= kLevel6)
+    if (channel.heartbeat && !channel.heartbeat->failure().empty())
       problems.push_back(alert::heartbeat_problem(channel.rule.sender.rule, channel.heartbeat->failure()));
     if (!channel.leading) continue;
     const auto& ledger = channel.leading->outlet.ledger;

@@ -16,7 +16,7 @@ namespace core::health {
 // Names of records of the kind `cluster`, followed by the rule's name and the silence's id.
 inline constexpr std::string_view kLedgerRecords = "alert/", kSilenceRecords = "silence/";
 
-// Release 0.3 reads these words, so the problem of a webhook is an alert of the kind `server`.
+// The problem of a webhook is an alert of the kind `server`.
 enum class AlertKind : std::uint8_t { job, node, server, backup, certificate };
 constexpr std::array<std::string_view, 5> words(AlertKind) {
   return {"job", "node", "server", "backup", "certificate"};

@@ -3,7 +3,6 @@
 
 #include "core/base/id.h"
 #include "core/base/limits/alerts.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::server::alert {
 namespace {
@@ -44,8 +43,7 @@ void OutageWatch::resume(Interrupted interrupted, const Moment& at) {
   const auto length =
       instant != nullptr ? at.now - *instant : at.wall - std::get<WallTime>(interrupted.since);
   if (!interrupted.following_since) interrupted.following_since = at.now;
-  if (length < limits::kOutageMin || at.now - *interrupted.following_since >= kEntriesAwaited ||
-      (at.leads && model::cluster_level(at.view) < kLevel6))
+  if (length < limits::kOutageMin || at.now - *interrupted.following_since >= kEntriesAwaited)
     state_ = Idle{};
   else if (at.leads)
     state_ = Recording{interrupted, {make_uuid(at.rng), {at.wall + -length}, {at.wall}}, at.now};

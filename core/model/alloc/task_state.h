@@ -124,12 +124,12 @@ struct TaskState {
   std::uint64_t restarts = 0;
   Timestamp last_restart, started_at, finished_at;
   std::vector<TaskEvent> events;  // oldest first, newest limits::kTaskEventsKept
-  // These are stored from kLevel3 on, and left out of the API while they are empty. What concerns the whole
+  // These are left out of the API while they are empty. What concerns the whole
   // group is with its first task.
   std::vector<UnpassedCheck> checks = {};
   std::optional<TemplateChange> template_change = {};
   std::optional<Prefetched> prefetched = {};
-  Conditions conditions = {};  // from kLevel4 on
+  Conditions conditions = {};
   // Nanoseconds from the node's times above to the leader's clock: task_clock.h. Mostly unset.
   std::optional<std::int64_t> lag = {};
   std::optional<ClusterPresence> network = {};
@@ -155,7 +155,7 @@ using TaskStates = std::map<std::string, TaskState>;  // by the task's name
 
 inline constexpr const char* kTemplateEvent = "Template";
 
-// Clients of release 0.3 name no cause. Only here is it then guessed from the event's texts.
+// Events that release 0.3 has stored name no cause. Only here is it then guessed from the event's texts.
 EventCause cause_of(const TaskEvent& event);
 // The event that says why a template of the running task is out of date; null if none is.
 const TaskEvent* template_failure(const TaskState& task);

@@ -69,8 +69,7 @@ std::unique_ptr<RunningTask> Oci::start(TaskSpec spec, Tell tell) {
   if (!options.ok()) return fail(core::within("failed to decode driver config", options.error()), true);
   if (const auto allowed = docker::check_task(spec, *options, settings_, denied_users_); !allowed.ok())
     return fail(allowed.error(), false);
-  // The scheduler could not judge values with variables, and a scheduler of an earlier release does not check
-  // the options.
+  // The scheduler could not judge values with variables.
   auto config = spec.task->config;
   for (auto& [name, value] : config) value = spec.env.replace(value);
   auto option = core::model::engine_only_option(config);

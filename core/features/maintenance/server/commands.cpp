@@ -15,7 +15,6 @@ using maintenance::Stage;
 constexpr std::size_t kMachineStatusBytesMax = 8 * limits::kKiB;
 
 Result<Prepared> store_status(const maintenance::MachineStatus& status, bool allowed, Setting& s) {
-  TRY(maintenance::check_level(s.view));
   if (to_compact_json(status).size() > kMachineStatusBytesMax)
     return invalid("the machine's status is too large");
   const auto* stored = s.view.get<Machine>(status.id());

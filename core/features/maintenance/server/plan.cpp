@@ -59,7 +59,7 @@ struct Row {
 };
 
 Row without_permission(std::string name, bool serves, const model::NodePtr& node) {
-  const bool is_old = node && model::node_level(*node) < kLevel6;
+  const bool is_old = node && model::node_level(*node) < kOldestLevel;  // a record of old data
   return {{.name = std::move(name),
            .role = serves ? "server" : "client",
            .release = node ? model::node_release(*node) : "",
@@ -133,7 +133,6 @@ void add_services(const model::StateView& view, Row& row) {
 
 Result<Plan> make_plan(const model::StateView& view, const Servers& servers, const Request& request,
                        std::size_t detailed) {
-  TRY(check_level(view));
   TRY(check_request(request));
   Plan plan;
   if (const auto* other = campaign_of(view); other != nullptr && other->active()) {
@@ -162,12 +161,6 @@ Result<Plan> make_plan(const model::StateView& view, const Servers& servers, con
 }
 
 }  // namespace
-
-Status check_level(const model::StateView& view) {
-  if (model::cluster_level(view) >= kLevel6) return ok_status();
-  return Error{Errc::rejected, "this needs release " + release_of(kLevel6) +
-                                   " on all servers: upgrade them by hand once more"};
-}
 
 Result<Plan> plan_turns(const model::StateView& view, const Servers& servers, const Request& request) {
   return make_plan(view, servers, request, 0);

@@ -42,8 +42,6 @@ struct Plan {
   }
 };
 
-Status check_level(const model::StateView& view);
-
 // Fails if the request is invalid, or another procedure is under way.
 Result<Plan> plan_turns(const model::StateView& view, const Servers& servers, const Request& request);
 // The same, with what a reboot means for services and domains.

@@ -7,7 +7,6 @@
 #include "core/base/assert.h"
 #include "core/base/limits/cluster_network.h"
 #include "core/features/network/model/peer.h"
-#include "core/model/node/instance.h"
 #include "core/model/stored_record.h"
 #include "core/model/view.h"
 
@@ -18,9 +17,7 @@ namespace {
 int subnet_prefix(const Ipv4Range& range) { return std::min(24, range.prefix + 13); }
 
 // Only agents that are root have network modes.
-bool can_offer(const Node& node) {
-  return node.attributes.find("network.modes") && !instance_of(node).empty();
-}
+bool can_offer(const Node& node) { return node.attributes.find("network.modes").has_value(); }
 
 }  // namespace
 
@@ -79,8 +76,7 @@ bool is_node_subnet(const Ipv4Range& range, const Ipv4Range& subnet) {
 std::string why_outside_network(const Node& node, const ClusterNetwork& network) {
   if (!network.enabled) return "the cluster network is off: `nomad network enable` switches it on";
   if (const auto fault = node.attributes.find(kPeerFaultAttribute)) return std::string(*fault);
-  if (!node.attributes.find(kPeerKeyAttribute) && !can_offer(node))
-    return "its agent does not run as root, or is of a release without the cluster network";
+  if (!node.attributes.find(kPeerKeyAttribute) && !can_offer(node)) return "its agent does not run as root";
   return "it has no subnet yet";
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The cluster network: one IPv4 range for the tasks of all nodes. Its record exists from kLevel4 on.
+// The cluster network: one IPv4 range for the tasks of all nodes.
 //
 // The last sixteenth of the range holds the addresses of services. The rest is cut into subnets of equal
 // size, one for each node (peer.h). The first address after a subnet's own is the node's; the others are for

@@ -35,7 +35,6 @@ inline Constraint node_level_constraint(FeatureLevel lowest) {
   return {"${attr." + std::string(kLevelAttribute) + "}", to_string(lowest), ">="};
 }
 
-// Earlier nodes would ignore the key.
 inline Constraint heeds_metadata_key() { return node_level_constraint(kLevel6); }
 
 // `lowest`: the job runs on no node below this level. Servers of release 0.6 look for heeds_metadata_key().

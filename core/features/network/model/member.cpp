@@ -64,8 +64,8 @@ std::string project_prefix(std::string_view ns, std::string_view project) {
   return std::string(kProjectScopes) + percent_encode(ns) + "/" + percent_encode(project) + "/";
 }
 
-// A replica of a Compose service is also PROJECT-SERVICE-N. The job does not list these names: agents of
-// release 0.4 would give each of them to all replicas. While there is one instance, the job has the first
+// A replica of a Compose service is also PROJECT-SERVICE-N. The job does not list these names, since each
+// belongs to one replica. While there is one instance, the job has the first
 // name as an alias, and `job scale` does not remove it.
 std::set<std::string> instance_keys(const Allocation& alloc, const TaskGroup& group) {
   const auto& job = *alloc.job;

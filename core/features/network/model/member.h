@@ -78,7 +78,7 @@ struct NetworkMember {
 };
 
 // The key in the project's scope that the member also answers to, because it has `key` in a shared segment;
-// empty if `key` is another. Nodes derive this, since servers of release 0.5 do not know such keys.
+// empty if `key` is another. Nodes derive this: the servers do not send it.
 std::string project_key(const NetworkMember& member, std::string_view key);
 
 // The member as the servers see it. Unset if the allocation is in another network or has ended.

@@ -8,7 +8,6 @@
 #include "core/base/limits.h"
 #include "core/base/text/join.h"
 #include "core/features/network/model/reach.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::health {
 namespace {
@@ -58,7 +57,7 @@ std::optional<Suspicion> packet_loss_problem(const model::StateView& view, const
     names.push_back(other->name);
     shares.push_back(std::format("about {} % of its probes to {}", percent, model::peer_text(view, *other)));
   }
-  if (names.empty() || model::cluster_level(view) < kLevel6) return std::nullopt;
+  if (names.empty()) return std::nullopt;
   return Suspicion{
       identified(
           {.kind = ObjectKind::node,

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/features/network/model/reach.h"
-#include "core/model/node/instance.h"
 #include "core/model/view.h"
 
 namespace core::server {
@@ -21,9 +20,8 @@ NetworkNode network_node(const model::StateView& view, const model::Node& node,
   const auto fault = node.attributes.find(model::kPeerFaultAttribute);
   const auto subnet = node.attributes.find(model::kPeerSubnetAttribute);
   const bool inside = model::in_cluster_network(node) && peer && subnet == peer->subnet;
-  // Only agents that are root have network modes, and only agents of this release report an instance ID.
-  const bool offers = node.attributes.find(model::kPeerKeyAttribute) ||
-                      (node.attributes.find("network.modes") && !model::instance_of(node).empty());
+  // Only agents that are root have network modes.
+  const bool offers = node.attributes.find(model::kPeerKeyAttribute) || node.attributes.find("network.modes");
   out.state = node.away() ? down : inside ? ready : offers && !fault ? waiting : outside;
   if (!inside || fault) out.reason = model::why_outside_network(node, network);
   for (const auto& other : model::unreachable_from(view, node)) out.unreachable.push_back(other->name);

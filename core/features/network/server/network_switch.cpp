@@ -5,7 +5,6 @@
 
 #include "core/features/network/server/network_command.h"
 #include "core/model/network/modes.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {
@@ -71,8 +70,6 @@ Result<model::ClusterNetwork> switched_network(const SwitchNetwork& command, con
 }  // namespace
 
 Result<Prepared> prepare(const SwitchNetwork& command, Setting& s) {
-  if (model::cluster_level(s.view) < kLevel4)
-    return Error{Errc::rejected, "the cluster network needs release 0.4 on all servers"};
   const auto present = model::ClusterNetwork::of(s.view);
   TRY(const auto next, switched_network(command, s.view));
   if (next == present) return Prepared(Answer{});

@@ -5,7 +5,6 @@
 
 #include "core/base/assert.h"
 #include "core/model/access/members.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::server {
@@ -36,11 +35,7 @@ void Subnets::rebuild(const model::StateView& view, std::string first_range, Ins
 
 void Subnets::on_change(const model::Change& change, Instant now) {
   const auto& fact = change.fact;
-  if (const auto* changed = fact.get_if<model::RecordChanged>()) {
-    note(*changed->record, false);
-    if (!first_range_.empty() && key(*changed->record) == model::kLevelRecord)
-      agenda.look_by(leader::Whole::all, now);
-  }
+  if (const auto* changed = fact.get_if<model::RecordChanged>()) note(*changed->record, false);
   if (const auto* removed = fact.get_if<model::RecordRemoved>()) note(*removed->record, true);
   if (const auto* node = fact.get_if<model::NodeChanged>(); node != nullptr && range_)
     doubtful_.insert(node->node->id);
@@ -137,7 +132,6 @@ std::optional<model::RecordsChanged> Subnets::advance(const model::StateView& vi
   model::RecordsChanged change{
       .only_if = {unchanged_record(view, model::kNetworkRecord)}, .records = {}, .removed = {}};
   if (!first_range_.empty()) {
-    if (model::cluster_level(view) < kLevel4) return std::nullopt;
     change.records.push_back(model::ClusterNetwork{true, first_range_}.record());
     agenda.await_outcome(leader::Whole::all);
     return change;

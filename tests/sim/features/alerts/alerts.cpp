@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace sim {
@@ -90,7 +89,6 @@ void AlertReceiver::observe() {
     for (const auto& message : stored->outbox)
       for (const auto& alert : message.alerts)
         promised_.try_emplace({alert.id, message.resolved}, Received{alert, now, message.resolved});
-  if (core::model::cluster_level(view) < core::kLevel4) return listed_since_.reset();
   if (!listed_since_) listed_since_ = now;
   const auto before = std::exchange(problems_, {});
   view.each_record(core::model::RecordKind::problem, [&](const core::model::RecordPtr& record) {

@@ -67,7 +67,7 @@ class AlertReceiver final : public Participant {
   std::map<std::pair<std::string, bool>, Received> promised_;
   std::map<std::string, Observed> problems_;
   std::map<std::string, core::Instant> last_seen_;  // of each problem
-  std::optional<core::Instant> listed_since_;       // below kLevel4 problems are not stored
+  std::optional<core::Instant> listed_since_;
 };
 
 }  // namespace sim

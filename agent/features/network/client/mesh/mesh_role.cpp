@@ -179,12 +179,8 @@ void MeshRole::hear(const core::client::Input& input) {
   if (std::holds_alternative<cc::MachineRemoved>(input) ||
       (refused != nullptr && refused->error.code == core::Errc::in_use))
     running_->driver.tell_soon(cm::Left{});
-  const auto* beat = std::get_if<cc::HeartbeatAnswered>(&input);
-  const auto* registered = std::get_if<cc::Registered>(&input);
-  const auto* said = beat != nullptr         ? &beat->servers
-                     : registered != nullptr ? &registered->servers
-                                             : nullptr;
-  if (said == nullptr || said->level < core::kLevel4) return;
+  if (!std::holds_alternative<cc::HeartbeatAnswered>(input) && !std::holds_alternative<cc::Registered>(input))
+    return;
   const auto at = running_->servers.pool().running_at(running_->stream);
   const auto all = running_->servers.servers();
   running_->driver.tell_soon(cm::ServerHeard{at && !all.empty() && *at != all.front()});

@@ -220,13 +220,9 @@ bool Names::knows_names(const Group& group) const {
   ASSERT(group.seen.alloc);
   const auto& alloc = *group.seen.alloc;
   const auto& addresses = catalogue_.addresses();
-  // Servers of release 0.5 never give an address to a key in a project's scope.
-  const auto first = addresses.lower_bound(std::string(model::kProjectScopes));
-  const bool has_projects = first != addresses.end() && first->first.starts_with(model::kProjectScopes);
   return catalogue_.members().contains(alloc.id) &&
-         std::ranges::all_of(model::name_keys(*alloc.job), [&](const std::string& key) {
-           return addresses.contains(key) || (!has_projects && key.starts_with(model::kProjectScopes));
-         });
+         std::ranges::all_of(model::name_keys(*alloc.job),
+                             [&](const std::string& key) { return addresses.contains(key); });
 }
 
 void Names::answer(Group& group) {

@@ -9,7 +9,7 @@
 
 namespace core::client::names {
 
-// A group that stops itself when its node is disconnected is not drained: servers of every release rely on
+// A group that stops itself when its node is disconnected is not drained: the servers rely on
 // the time by which it has ended.
 bool drains_for_ingress(const model::Allocation& alloc) {
   const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;

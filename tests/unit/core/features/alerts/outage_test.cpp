@@ -3,8 +3,6 @@
 
 #include "core/features/alerts/heartbeat.h"
 #include "core/features/alerts/outage_watch.h"
-#include "core/model/settings/cluster_level.h"
-#include "core/server/stored_records.h"
 #include "tests/support/memory_state.h"
 #include "tests/support/printers.h"
 
@@ -17,11 +15,7 @@ using core::server::alert::OutageWatch;
 
 // A server whose last mark is ten minutes old, and whose log ends at entry 7 of term 2.
 struct RestartedServer {
-  explicit RestartedServer(core::FeatureLevel level = core::kLevel6) {
-    state.apply({{core::Index{1}, core::model::RecordChanged{
-                                      core::server::stored_record(core::model::level_record(level))}}});
-    watch.recall(wall + -10min, {core::Term{2}, core::Index{7}});
-  }
+  RestartedServer() { watch.recall(wall + -10min, {core::Term{2}, core::Index{7}}); }
   OutageWatch::Actions advance(bool leads, bool wanted = true) {
     return watch.advance({state, wanted, true, leads, rng, now, wall});
   }
@@ -58,10 +52,6 @@ TEST_CASE("a server that was away alone records no outage", "[alerts]") {
   const auto actions = server.advance(true);
   CHECK(!actions.store);
   CHECK(actions.mark.value().at == server.wall);
-}
-
-TEST_CASE("no outage is stored while a server of release 0.5 may read it", "[alerts]") {
-  CHECK(!RestartedServer(core::kLevel5).advance(true).store);
 }
 
 TEST_CASE("a server without a rule removes its mark once, and never wakes", "[alerts]") {

@@ -353,7 +353,6 @@ TEST_CASE("a peer counts as silent within seconds, also without servers") {
 
 TEST_CASE("a link that loses packets is one problem with a steady text, and an outage is none") {
   TunnelScene s;
-  s.write({.only_if = {}, .records = {level_record(kLevel6)}, .removed = {}});
   auto& a = s.join({"198.51.100.1"});
   auto& b = s.join({"198.51.100.2"});
   s.join({"198.51.100.3"});
