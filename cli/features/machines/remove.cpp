@@ -8,10 +8,9 @@
 #include "cli/common/progress.h"
 #include "cli/contexts.h"
 #include "cli/features/machines/context_servers.h"
-#include "cli/features/machines/remove_by_routes.h"
 #include "cli/features/machines/requests.h"
 #include "cli/features/volumes/move.h"
-#include "core/features/machines/membership/removal_command.h"
+#include "core/features/machines/removal/machines.h"
 #include "net/http/target.h"
 
 namespace cli::enroll {
@@ -25,15 +24,14 @@ constexpr core::Duration kRemovalPollInterval = std::chrono::milliseconds(200);
 // How long the command keeps polling while requests fail. It is long enough for an election.
 constexpr core::Duration kRemovalUnseenFor = std::chrono::minutes(1);
 
-// Unset: the agent has release 0.3, or the token is not a management token.
-core::Result<std::optional<RemovalPlan>> ask_for_plan(const Api& api, const std::string& machine) {
+core::Result<RemovalPlan> ask_for_plan(const Api& api, const std::string& machine) {
   TRY(const auto answer,
       api.raw(net::http::Method::get,
               "/v1/cluster/removal-plan?machine=" + net::http::percent_encode(machine), "", {}));
-  if (answer.status == 403 || answer.status == 404) return std::optional<RemovalPlan>();
+  if (answer.status == 403)
+    return core::Error{core::Errc::denied, "Permission denied: this needs a management token"};
   if (answer.status != 200) return core::Error{core::Errc::rejected, plain_lines(answer.body.text())};
-  TRY(auto plan, core::from_json<RemovalPlan>(answer.body.text(), kAnswerParsing));
-  return std::optional(std::move(plan));
+  return core::from_json<RemovalPlan>(answer.body.text(), kAnswerParsing);
 }
 
 core::Status check_stranded(const Call& call, const RemovalPlan& plan) {
@@ -95,45 +93,30 @@ core::Status remove_by_leader(Call& call, const RemovalPlan& plan, std::optional
   });
 }
 
-void report_removed(const Call& call, const RemovalPlan& plan, bool knows_revoked) {
+void report_removed(const Call& call, const RemovalPlan& plan) {
   const auto name = plain_word(plan.machine.name);
   if (!plan.machine.member.empty())
     call.say(name +
              " is removed, and its certificate is refused. To reset it, run there: nomad cluster leave");
-  else if (knows_revoked)
-    call.say(name +
-             " is removed. It did not join with a ticket, so it comes back unless its agent is stopped.");
   else
     call.say(name +
-             " is removed. It had no certificate left to revoke; stop its agent, or it may come back.");
+             " is removed. It did not join with a ticket, so it comes back unless its agent is stopped.");
   if (plan.holds_keys)
     call.say(
         "As a server it has held all keys of the cluster: wipe its disk, or run `nomad cluster rotate-ca`.");
 }
 
 core::Status remove_named(Call& call, const std::string& name, std::optional<core::Duration> deadline) {
-  TRY(const auto asked, ask_for_plan(call.api, name));
-  TRY(const auto plan, asked ? core::Result<RemovalPlan>(*asked) : plan_by_routes(call.api, name));
-  if (!asked)
-    call.err(
-        "Warning: the machine's volumes are not checked. That needs a management token, and an agent of "
-        "release 0.4.");
+  TRY(const auto plan, ask_for_plan(call.api, name));
   if (!plan.done) {
     TRY(check_stranded(call, plan));
     TRY(ask_another(call, plan));
     if (!plan.machine.node.empty()) call.say("Draining " + plain_word(plan.machine.name) + "...");
-    const auto may_detach = [&]() -> core::Status {
-      if (!asked || call.has("force")) return core::ok_status();
-      TRY(const auto again, ask_for_plan(call.api, plan.machine.id()));
-      return again ? core::server::check_nothing_lost(again->stranded) : core::ok_status();
-    };
-    TRY(plan.by_leader ? remove_by_leader(call, plan, deadline)
-                       : remove_by_routes(call.api, plan.machine,
-                                          deadline.value_or(core::server::kRemovalDeadline), may_detach));
+    TRY(remove_by_leader(call, plan, deadline));
   }
   if (plan.holds_keys)
     if (const auto members = cluster_members(call.api); members.ok()) remember_servers(call, *members);
-  report_removed(call, plan, asked.has_value());
+  report_removed(call, plan);
   return core::ok_status();
 }
 

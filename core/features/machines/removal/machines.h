@@ -13,19 +13,11 @@
 
 namespace core::server {
 
-// A row of /v1/nodes.
 struct ListedNode {
   NodeId id;
   std::string name;
   std::string address;  // of its HTTP port, with or without the port
   Index create_index;
-  template <class Visit>
-  static void fields(Visit&& visit) {
-    visit("ID", &ListedNode::id);
-    visit("Name", &ListedNode::name);
-    visit("Address", &ListedNode::address);
-    visit("CreateIndex", &ListedNode::create_index);
-  }
 };
 
 struct Inventory {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-// The order of a removal's steps. The leader follows it (removals.h), and so does `nomad cluster remove`
-// while the cluster has servers of release 0.3.
+// The order of a removal's steps. The leader follows it (removals.h).
 #pragma once
 
 #include "core/features/machines/model/removal.h"
