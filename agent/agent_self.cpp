@@ -122,7 +122,6 @@ http::Self Agent::self() {
       server_->sql().ask(std::move(sql), stale, allowed, std::move(done));
     };
     self.server_id = server_->id().text;
-    self.level = [this] { return server_->level(); };
     self.acl_bootstrap_digest = [this] {
       std::string digest;
       std::ifstream(config_.server.data_dir + "/acl-bootstrap-digest") >> digest;

@@ -95,7 +95,7 @@ core::Result<core::client::DiskCopy::Asked> Migration::asked(const net::http::Re
   if (answer.status == kUnknownAlloc) return DiskCopy::Asked{gone};
   const auto body = answer.body.text();
   if (answer.status != 200) return DiskCopy::Asked{refused, body};
-  TRY(const auto offer, core::from_json<DataList>(body));
+  TRY(const auto offer, core::from_json<DataOffer>(body));
   if (!offer.in_passes) return DiskCopy::Asked{refused, "the other node offers no pass"};
   return DiskCopy::Asked{ready};
 }

@@ -94,7 +94,6 @@ struct Self {
   // Runs an operator's SQL statement within the time allowed; unset: no server here.
   std::function<void(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string>)> sql =
       {};
-  std::function<core::FeatureLevel()> level = {};  // of the cluster; unset: no server here
   // The digest of the only secret that may bootstrap ACLs; empty: any. Unset: no server here.
   std::function<std::string()> acl_bootstrap_digest = {};
   std::function<void(net::uv::Done<cs::AgentFacts>)> diagnose = {};

@@ -230,7 +230,7 @@ constexpr Route kRoutes[] = {
      "task command tty user workdir env entrypoint detach ws_handshake", For::node},
     {"/v1/client/allocation/:alloc/port-forward", kGet, Right::alloc_exec, forward_port,
      "task port ws_handshake", For::node},
-    {"/v1/client/allocation/:alloc/snapshot", kGet, Right::none, alloc_snapshot, "path offset", For::node},
+    {"/v1/client/allocation/:alloc/snapshot", kGet, Right::none, alloc_snapshot, "", For::node},
     {"/v1/client/allocation/:alloc/gc", kGet | kPut, Right::gc_allocation, collect_allocation, "", For::node},
     {"/v1/client/copy/:copy", kPut, Right::none, serve_copy, "", For::node},
     {"/v1/client/stats", kGet, Right::node_read, client_stats, "node_id", For::node},

@@ -11,7 +11,6 @@
 #include "agent/server/server_options.h"
 #include "agent/server/to_leader.h"
 #include "core/base/limits.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/member_names.h"
 #include "core/server/load/stuck.h"
 #include "core/server/rpc/methods.h"
@@ -154,8 +153,6 @@ core::Error ServerRole::discard_state(const core::Error& damage) {
   must_start_again_ = discarded.ok();
   return discarded.ok() ? damage : discarded.error();
 }
-
-core::FeatureLevel ServerRole::level() const { return core::model::cluster_level(*driver_->view()); }
 
 net::rpc::PoolOptions ServerRole::vetted_peer_options(const config::Config& config) {
   auto options = peer_options(config, protection());

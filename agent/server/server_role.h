@@ -40,7 +40,6 @@
 #include "agent/server/rpc_options.h"
 #include "agent/server/rpc_service.h"
 #include "agent/server/server_driver.h"
-#include "core/base/feature_level.h"
 #include "core/server/cluster/diagnosis.h"
 #include "net/rpc/watchdog.h"
 #include "net/uv/loop.h"
@@ -113,7 +112,6 @@ class ServerRole {
                const net::http::Responder& responder, net::relay::Hooks hooks);
   NodeTunnels& tunnels() { return *tunnels_; }
   const FeatureRoles& feature_roles() const { return feature_roles_; }
-  core::FeatureLevel level() const;
   Keyrings& keyrings() { return *keyrings_; }
   // What this server proves its identity with; null: the cluster has no key.
   std::shared_ptr<const net::secure::Credentials> credentials() const { return credentials_; }

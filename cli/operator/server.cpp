@@ -7,7 +7,6 @@
 #include "cli/commands.h"
 #include "cli/common/web_page.h"
 #include "core/model/job/job.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace cli {
 namespace {
@@ -95,7 +94,7 @@ core::Result<int> show_members(const Call& call, const std::vector<Member>& memb
     const bool leads = leader != leading.rpc.end() && leader->second == m.addr + ":" + m.tag("port");
     rows.push_back({m.name, m.addr, std::to_string(m.port), m.status, leads ? "true" : "false",
                     std::to_string(m.protocol), m.tag("build"), m.tag("dc"), m.tag("region"),
-                    core::model::announced_release(m.tag("release"), m.tag("build"))});
+                    m.tag("release")});
   }
   call.out(call.table(rows, {"Protocol", "Region", "Build", "Port"}, ""));
   if (leading.errors.empty()) return 0;

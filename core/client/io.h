@@ -45,7 +45,6 @@ struct Now {
 
 // What comes with the answer to a registration or a heartbeat.
 struct ServersSay {
-  FeatureLevel level = {};                  // of the cluster
   std::optional<Duration> clock_lead = {};  // of their clock over this machine's
 };
 struct Registered {

@@ -15,7 +15,6 @@
 #include "core/health/placement.h"
 #include "core/health/release.h"
 #include "core/model/alloc/absence.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::health {

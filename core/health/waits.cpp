@@ -8,7 +8,6 @@
 #include "core/model/alloc/kept_container.h"
 #include "core/model/job/containers.h"
 #include "core/model/job/job_records.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::health {
 namespace {

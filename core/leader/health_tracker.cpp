@@ -3,7 +3,6 @@
 
 #include "core/health/waits.h"
 #include "core/model/node/disk_report.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/stored_record.h"
 
 namespace core::leader {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "core/server/feature_table.h"
 
-#include "core/server/commands/record_commands.h"
-
 namespace core::server {
 
 const CommandRow* CommandRow::find(std::uint16_t method) {
@@ -18,7 +16,6 @@ const QueryRow* QueryRow::find(std::string_view name) {
 Result<Prepared> prepare(FeatureCommand&& command, Setting& s) {
   const auto& row = command.row();
   if (row.prepare != nullptr) return row.prepare(command.value(), s);
-  TRY(check_stores_records(s.view));
   TRY(auto event, row.decide(command.value(), s.view, s.now));
   return Prepared(Write{std::move(event), Answer{}});
 }

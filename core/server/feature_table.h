@@ -59,17 +59,10 @@ struct ProcedureSteps {
   Command (*cancellation)(const procedures::Procedure&);
 };
 
-// Records of the kind `cluster` that a server may send in a ChangeRecords (commands/record_commands.h).
-struct WrittenRecords {
-  std::string_view prefix;
-  Status (*check)(const model::Record&);
-};
-
 struct FeatureTable {
   std::span<const CommandRow> commands = {};
   std::span<const RpcRequest> requests = {};  // of nodes, besides commands; the agent answers them
   std::span<const QueryRow> queries = {};
-  std::span<const WrittenRecords> written_records = {};
   std::span<const Duty> duties = {};
   std::span<const ProblemSource> problems = {};
   std::span<const ProcedureSteps> procedures = {};

@@ -2,7 +2,6 @@
 // Gives the list of problems (core/leader/problems/tracker.h) the facts that are not in the state.
 #include <algorithm>
 
-#include "core/model/settings/cluster_level.h"
 #include "core/server/cluster/problems.h"
 #include "core/server/feature_table.h"
 #include "core/server/procedures/stuck.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/limits/load.h"
-#include "core/server/commands/record_commands.h"
 #include "core/server/commands/revert_notice.h"
 #include "core/server/event_parts.h"
 #include "core/server/feature_table.h"

@@ -21,7 +21,7 @@ inline constexpr std::string_view kCopyPath = "/v1/client/copy/";
 // After the id of a pairing, for the requests of a standby (../standby_wire.h).
 inline constexpr const char* kStandbySuffix = ".standby";
 // Without this header, a node of release 0.6 answers the request for a disk with a list of its files.
-inline constexpr const char* kPassesHeader = "X-Nomad-Passes";
+inline constexpr const char* kPassesHeader = "X-Nomad-Passes";  // without it, a node of 0.6 offers no pass
 inline constexpr std::uint64_t kBlocksPerRead = 64;
 
 // The ID of a volume's copy. That of an ephemeral disk is its allocation's.

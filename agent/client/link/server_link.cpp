@@ -305,8 +305,8 @@ void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> d
 }
 
 cc::ServersSay ServerLink::said_in(const cs::Answer& answer, core::Instant asked) const {
-  if (!answer.time.set()) return {answer.level};
-  return {answer.level, core::watch::clock_lead(answer.time, loop_.wall(), loop_.now() - asked)};
+  if (!answer.time.set()) return {};
+  return {core::watch::clock_lead(answer.time, loop_.wall(), loop_.now() - asked)};
 }
 
 void ServerLink::on(const cc::Register& request) {

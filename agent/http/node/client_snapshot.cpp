@@ -4,7 +4,6 @@
 #include "agent/client/alloc_dir/alloc_data.h"
 #include "agent/client/copy/copy_source.h"
 #include "agent/http/routes.h"
-#include "core/base/text/integer.h"
 #include "core/client/disks/local_data.h"
 #include "core/server/rpc/data_source.h"
 #include "net/secure/keys.h"
@@ -18,49 +17,6 @@ using core::Result;
 
 // The data is in the first of them that is not empty.
 using Holders = std::vector<client::AllocDir>;
-
-Result<core::Bytes> read_piece(const Holders& holders, const std::string& path, std::uint64_t offset) {
-  for (std::size_t i = 0;; ++i) {
-    auto piece = client::read_data(holders[i], path, offset);
-    if (piece.ok() || piece.error().code != Errc::not_found || i + 1 == holders.size()) return piece;
-  }
-}
-
-Result<client::DataList> list_first(const Holders& holders, const std::vector<std::string>& roots) {
-  for (std::size_t i = 0;; ++i) {
-    auto list = client::list_data(holders[i], roots);
-    const bool empty = list.ok() ? list->entries.empty() : list.error().code == Errc::not_found;
-    if (!empty || i + 1 == holders.size()) return list;
-  }
-}
-
-void send_piece(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc, const Holders& holders,
-                std::string path) {
-  const auto offset = core::parse_integer<std::uint64_t>(call.request().query.get("offset").value_or("0"));
-  if (!offset) return call.fail(400, "offset must be a number");
-  if (!client::is_data(client::data_roots(*alloc), path))
-    return call.fail(403, path + " is outside the directories that are migrated");
-  const auto submitted = own.files.submit(
-      [holders, path = std::move(path), at = *offset] { return read_piece(holders, path, at); },
-      [call](Result<core::Bytes> piece) {
-        if (!piece.ok()) return call.fail(piece.error());
-        Response response;
-        response.headers.set("Content-Type", "application/octet-stream");
-        response.body = std::move(*piece);
-        call.send(std::move(response));
-      });
-  if (!submitted.ok()) call.fail(submitted.error());
-}
-
-void send_list(const Call& call, OwnNode& own, const core::model::AllocPtr& alloc, const Holders& holders) {
-  const auto submitted = own.files.submit(
-      [holders, roots = client::data_roots(*alloc)]() -> Result<std::string> {
-        TRY(const auto list, list_first(holders, roots));
-        return core::to_compact_json(list);
-      },
-      [call](Result<std::string> list) { list.ok() ? call.ok(std::move(*list)) : call.fail(list.error()); });
-  if (!submitted.ok()) call.fail(submitted.error());
-}
 
 bool has_data_token(const Call& call, OwnNode& own, const core::AllocId& alloc) {
   const auto token = call.request().headers.find(client::kDataTokenHeader).value_or("");
@@ -131,11 +87,7 @@ void client_snapshot(const Call& call, OwnNode& own, const core::model::AllocPtr
   if (!has_data_token(call, own, alloc->id)) return call.fail(403, "Permission denied");
   const auto holders = holders_of(own, alloc);
   if (!holders.ok()) return call.fail(409, holders.error().detail);
-  if (call.request().headers.find(client::copy::kPassesHeader) && own.node.copy_source() != nullptr)
-    return call.ok(core::to_compact_json(client::DataList{{}, true}));
-  std::string path(call.request().query.get("path").value_or(""));
-  path.empty() ? send_list(call, own, alloc, *holders)
-               : send_piece(call, own, alloc, *holders, std::move(path));
+  call.ok(core::to_json(client::DataOffer{.in_passes = own.node.copy_source() != nullptr}));
 }
 
 }  // namespace agent::http

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "agent/metrics/disk_space.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/methods.h"
 
 namespace agent::server {

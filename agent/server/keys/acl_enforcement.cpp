@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/model/access/acl_enforcement.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace agent::server {
 namespace {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/model/job/identity.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "net/secure/keys.h"
 

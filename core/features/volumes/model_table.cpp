@@ -18,15 +18,8 @@ constexpr RecordRow kVolumeRecords[] = {record_row<VolumeBackups>(),   record_ro
                                         record_row<VolumeStandby>(),   record_row<NodeInventory>(),
                                         record_row<VolumeDeployment>()};
 
-void walk_moves_of_drain(const Event& event, LevelWalk& walk) {
-  const auto* drain = event.get_if<NodeDrainChanged>();
-  if (drain == nullptr) return;
-  if (const auto moves = moves_of(*drain); moves.ok())
-    for (const auto& move : *moves) walk.members(move);
-}
-
 }  // namespace
 
-extern const FeatureTable kVolumesTable{kVolumeEvents, kVolumeRecords, walk_moves_of_drain, each_rival_copy};
+extern const FeatureTable kVolumesTable{kVolumeEvents, kVolumeRecords, each_rival_copy};
 
 }  // namespace core::model

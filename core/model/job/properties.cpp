@@ -15,7 +15,6 @@ JobProperties properties_of(const Job& job) {
           .deploys_groups_independently = project,
           .fails_with_awaited_group = project,
           .recovers_from_unhealthy = project,
-          .protects_pinned_images = project,
           .keeps_containers = project,
           .names_replicas = project,
           .has_long_grace_period = from_compose,

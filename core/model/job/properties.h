@@ -38,8 +38,6 @@ struct JobProperties {
   bool fails_with_awaited_group = false;
   // An allocation that its deployment has judged unhealthy counts as up once its checks pass.
   bool recovers_from_unhealthy = false;
-  // A release without pinned images must not replace a task that has one (has_pinned_image()).
-  bool protects_pinned_images = false;
 
   // A node keeps a task's container between runs (core/model/alloc/kept_container.h).
   bool keeps_containers = false;

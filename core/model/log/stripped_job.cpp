@@ -10,7 +10,7 @@ namespace core::model {
 namespace {
 
 NeededLevel newest_member(const Job& job) {
-  auto walk = LevelWalk::of_members_only();
+  LevelWalk walk;
   walk.members(job);
   return walk.take();
 }

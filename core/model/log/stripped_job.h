@@ -18,7 +18,6 @@ inline constexpr const char* kLevelHeader = "X-Nomad-Feature-Level";
 // The command or client agent of ours that has encoded a job.
 struct JobSender {
   std::optional<FeatureLevel> level = {};  // unset: not one of ours, and it may remove any member
-  bool enforces_index = false, scales = false;
 };
 
 // Errc::rejected names a member of `stored` that the sender does not know. The marks in the field lists

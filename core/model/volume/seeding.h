@@ -69,7 +69,7 @@ struct SeededRevision {
 struct SeedRecord {
   SeedEntries base;          // as last submitted
   SeedEntries pending = {};  // what a seeding that has not ended may have written or removed
-  // The part of the base that the last attachment lacked. A node of release 0.5 would remove it from `base`.
+  // The part of the base that the last attachment lacked.
   SeedEntries absent = {};
   std::map<std::string, SeedNote> notes = {};  // by path
   std::vector<std::string> moving_in = {};     // the units of data whose first copy is not complete
@@ -92,7 +92,7 @@ struct Seed {
   SeedEntries entries = {};
   // For a part of a seed: only paths from `from` and before `to` can be missing in it. Empty: no bound.
   std::string from = {}, to = {};
-  // The rest comes from a manifest. Nodes before kLevel6 ignore it.
+  // The rest comes from a manifest.
   SeedTraits traits = {};
   std::string checkout = {};  // identifies the folder that it was read from; empty without a manifest
   bool is_shallow = false;    // that is a clone without history
@@ -116,9 +116,9 @@ struct SeedPlan {
   std::vector<std::string> write, set_mode, remove;
   std::vector<std::string> conflicts;       // changed on both sides; they stay as the volume has them
   std::vector<std::string> databases = {};  // those of the conflicts that are files of a database
-  bool uses_trash = false;                  // for what it removes or replaces; not on nodes before kLevel6
-  bool changes_source = false;              // also if only the base changes; likewise
-  // The rest is set only for a seed with a checkout, and not by nodes before kLevel6.
+  bool uses_trash = false;                  // for what it removes or replaces; commands of 0.6 check it
+  bool changes_source = false;              // also if only the base changes
+  // The rest is set only for a seed with a checkout.
   bool knows_data = false;
   std::vector<std::string> data = {};          // the seed's files that are data, and do not move in
   std::vector<std::string> changed_data = {};  // data that the checkout has changed or added

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/model/job/derived/revisions.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/sched/feature_table.h"
 #include "core/sched/rank/pools.h"
 

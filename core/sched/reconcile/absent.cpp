@@ -4,7 +4,6 @@
 
 #include "core/base/limits/lost_machines.h"
 #include "core/model/alloc/absence.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/sched/reconcile/reconcile.h"
 
 namespace core::sched {

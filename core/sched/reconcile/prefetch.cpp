@@ -6,7 +6,6 @@
 #include "core/model/job/containers.h"
 #include "core/model/job/usual_update.h"
 #include "core/model/network/checked_ports.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace core::sched {
 namespace {

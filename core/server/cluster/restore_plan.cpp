@@ -5,7 +5,6 @@
 #include <set>
 #include <tuple>
 
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/restore_roll.h"
 
 namespace core::server {

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "core/model/node/advertised.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/trial.h"
 #include "core/server/cluster/backups.h"
 #include "core/server/cluster/member_names.h"

@@ -4,7 +4,6 @@
 #include "core/model/job/after.h"
 #include "core/model/job/derived/preserved.h"
 #include "core/model/job/derived/spelling.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/name_space.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/settings/scheduler_config.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // Backups and restores. The pieces of a restore are written as they are: the state machine checks whether
 // they are complete.
-#include "core/model/settings/cluster_level.h"
 #include "core/server/commands/commands.h"
 
 namespace core::server {

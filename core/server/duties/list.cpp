@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/model/node/last_drain.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/procedures/adapters.h"
 #include "core/server/duties/usual.h"
 

@@ -3,7 +3,6 @@
 
 #include "core/model/log/member_binding.h"
 #include "core/model/node/instance.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/node_pool.h"
 #include "core/model/stored_record.h"
 

@@ -113,7 +113,7 @@ struct ListJobHealth {
 struct ListProblems {
   static constexpr QueryInfo kInfo{"problems", "problem.list", ReadFrom::view, Topic::health};
   WallTime now = {};
-  FeatureLevel level = {};  // of the agent that asks
+  FeatureLevel level = {};  // of the agent that asks; servers of 0.6 read it
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Now", &ListProblems::now);
@@ -125,7 +125,7 @@ struct ListJobNodes {
   static constexpr QueryInfo kInfo{"job-nodes", "job.nodes", ReadFrom::view, Topic::statuses};
   std::string id = {};
   std::uint64_t from_index = 0;  // only allocations that were placed since
-  bool others = false;  // instead, the nodes that may have kept logs of it. Release 0.3 ignores this.
+  bool others = false;           // instead, the nodes that may have kept logs of it.
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("JobID", &ListJobNodes::id);

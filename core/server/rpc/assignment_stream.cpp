@@ -6,7 +6,6 @@
 
 #include "core/base/limits.h"
 #include "core/model/alloc/hand_over.h"
-#include "core/model/settings/cluster_level.h"
 #include "core/model/settings/epochs.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/server/feature_table.h"

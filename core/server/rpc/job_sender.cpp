@@ -26,10 +26,7 @@ Status check_job_sender(const RegisterJob& command, ByteView body, const model::
   const auto stored = view.job(model::key(command.job));
   if (!stored) return Unit{};
   TRY(const auto sender, from_json<SenderLevel>(body, {.bytes = body.size()}));
-  return model::check_not_stripped(*stored, command.job,
-                                   {.level = sender.level,
-                                    .enforces_index = command.enforce_index,
-                                    .scales = command.scaling.has_value()});
+  return model::check_not_stripped(*stored, command.job, {.level = sender.level});
 }
 
 }  // namespace core::server

@@ -4,7 +4,6 @@
 #include <set>
 
 #include "core/health/problems.h"
-#include "core/model/settings/cluster_level.h"
 
 namespace sim {
 

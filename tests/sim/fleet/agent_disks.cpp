@@ -133,7 +133,7 @@ void Agent::locate(Copying& copy, const Done<DiskCopy::Located>& done) {
     if (sources.empty()) return done(DiskCopy::Located::gone);
     copy.source = sources.front();
     excuse_missing_data(machine_.fleet, *copy.alloc, copy.source.previous);
-    done(DiskCopy::Located::with_tunnel);
+    done(DiskCopy::Located::found);
   });
 }
 

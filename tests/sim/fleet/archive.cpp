@@ -51,11 +51,10 @@ void Archive::carry_out(Node& server, const backup::Output& out) {
 }
 
 void Archive::set_up() {
-  fleet_.await(
-      [this] { return fleet_.observed.founded(); },
-      [this] {
-        fleet_.insist(core::server::sealing_command(fleet_.observed.state(), {{"AAAA", kit_text(0)}, {}}));
-      });
+  fleet_.await([this] { return fleet_.observed.founded(); },
+               [this] {
+                 fleet_.insist(core::server::SealRecoveryKit{{{"AAAA", kit_text(0)}, {}}});
+               });
 }
 
 void Archive::save() {

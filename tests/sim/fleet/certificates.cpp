@@ -6,8 +6,7 @@
 
 #include "core/features/machines/membership/ca_commands.h"
 #include "core/features/machines/membership/ca_rotation.h"
-#include "core/features/machines/membership/members.h"
-#include "core/server/commands/record_commands.h"
+#include "core/features/machines/membership/member_commands.h"
 #include "tests/sim/fleet/fleet.h"
 
 namespace sim::fleet {
@@ -23,11 +22,6 @@ constexpr core::Duration kRepairedWithin = 5s;
 
 bool Certificate::trusts(const std::string& authority) const {
   return std::ranges::find(authorities, authority) != authorities.end();
-}
-
-void submit_at_level(Node& server, Command command, const Done<Answer>& done) {
-  auto fit = core::server::for_cluster_level(std::move(command), *server.server().view(), server.wall());
-  fit.ok() ? server.submit(std::move(*fit), done) : done(fit.error());
 }
 
 Renewer::Renewer(Fleet& fleet, Certificate& held, Call call)
@@ -94,15 +88,13 @@ void Renewer::ask(const Done<Response>& done) {
     return done(core::Error{core::Errc::denied, "the certificate is not valid"});
   auto member = held_.member;
   member.expires = {fleet_.world.wall() + fleet_.authority.lifetime()};
-  call_(
-      [member](Node& server, const Done<Answer>& reply) {
-        submit_at_level(server, core::server::RenewMember{member}, reply);
-      },
-      timers_.guard([this, done](const core::Result<const Node*>& server) {
-        if (!server.ok()) return done(server.error());
-        fleet_.authority.sign(held_, fleet_.authority.of(**server).authorities.front());
-        done(Response());
-      }));
+  call_([member](Node& server,
+                 const Done<Answer>& reply) { server.submit(core::server::RenewMember{member}, reply); },
+        timers_.guard([this, done](const core::Result<const Node*>& server) {
+          if (!server.ok()) return done(server.error());
+          fleet_.authority.sign(held_, fleet_.authority.of(**server).authorities.front());
+          done(Response());
+        }));
 }
 
 // Both the command and the barrier prove that the newest state is a leader's.

@@ -100,8 +100,4 @@ class Authority {
   std::vector<Server> servers_;
 };
 
-// Submits a command as a server's agent does: in the form that the cluster's feature level allows.
-void submit_at_level(Node& server, core::server::Command command,
-                     const client::Done<core::server::Answer>& done);
-
 }  // namespace sim::fleet

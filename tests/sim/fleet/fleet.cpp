@@ -28,9 +28,7 @@ Machine* Fleet::machine_of(const core::NodeId& node) const {
 void Fleet::submit(Node* server, Command command, Done<Answer> done) {
   ask(
       server,
-      [command = std::move(command)](Node& to, const Done<Answer>& reply) {
-        submit_at_level(to, command, reply);
-      },
+      [command = std::move(command)](Node& to, const Done<Answer>& reply) { to.submit(command, reply); },
       std::move(done));
 }
 

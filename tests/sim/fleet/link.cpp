@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/features/machines/membership/members.h"
+#include "core/features/machines/membership/member_commands.h"
 #include "core/features/volumes/host_volumes/host_volume_api.h"
 #include "core/model/node/instance.h"
 #include "core/model/stored_record.h"

@@ -98,27 +98,15 @@ TEST_CASE("a host says what it uses", "[http][stats]") {
 
 TEST_CASE("the data of an allocation goes to whoever shows its token, when it is over", "[http][fs]") {
   HttpRig rig;
-  const auto root = rig.node.dir.path() + "/a1";
-  REQUIRE(agent::client::posix::make_directories(root + "/alloc/data/sub", 0755).ok());
-  REQUIRE(agent::client::posix::make_directories(root + "/alloc/logs", 0755).ok());
-  std::ofstream(root + "/alloc/data/sub/db") << "rows";
-  std::ofstream(root + "/alloc/logs/out") << "line";
-  const auto ask = [&](const std::string& query, const std::string& token) {
-    net::http::Outgoing request{.target = "/v1/client/allocation/a1/snapshot" + query};
+  const auto ask = [&](const std::string& token) {
+    net::http::Outgoing request{.target = "/v1/client/allocation/a1/snapshot"};
     request.headers.set("X-Nomad-Token", token);
     return std::move(rig.http.try_call(std::move(request))).value();
   };
   const auto token = core::server::data_token("secret", {"a1"});
-  CHECK(ask("", "").status == 403);
-  CHECK(ask("", core::server::data_token("secret", {"a2"})).status == 403);
-  CHECK(ask("", token).status == 409);
+  CHECK(ask("").status == 403);
+  CHECK(ask(core::server::data_token("secret", {"a2"})).status == 403);
+  CHECK(ask(token).status == 409);
   rig.node.states["web"].state = core::model::TaskStatus::dead;
-  const auto list = core::from_json<agent::client::DataList>(ask("", token).body.text());
-  REQUIRE(list.ok());
-  REQUIRE(list->entries.size() == 2);
-  CHECK(list->entries[0].path == "alloc/data/sub");
-  CHECK(list->entries[1].size == 4);
-  CHECK(ask("?path=alloc/data/sub/db&offset=1", token).body.text() == "ows");
-  CHECK(ask("?path=alloc/logs/out", token).status == 403);
-  CHECK(ask("?path=alloc/data/../logs/out", token).status != 200);
+  CHECK(ask(token).status == 200);
 }

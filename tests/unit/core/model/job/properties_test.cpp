@@ -21,7 +21,7 @@ TEST_CASE("the properties of a job follow the keys of release 0.5", "[model]") {
   SECTION("a project") {
     expected.spreads_groups = expected.awaits_reboot = expected.has_instance_volumes = true;
     expected.deploys_groups_independently = expected.fails_with_awaited_group = true;
-    expected.recovers_from_unhealthy = expected.protects_pinned_images = true;
+    expected.recovers_from_unhealthy = true;
     expected.keeps_containers = expected.names_replicas = true;
   }
   SECTION("compose run") {

@@ -118,14 +118,6 @@ TEST_CASE("events need their own level and that of their records", "[model][leve
   CHECK(needed_level(RecordsChanged{{}, {level_record(kLevel3)}, {}}).level == kLevel3);
 }
 
-TEST_CASE("an agent that announces no level is of release 0.2, or by its version of 0.1", "[model][level]") {
-  CHECK(announced_level("7", "1.10.0") == FeatureLevel{7});
-  CHECK(announced_level("", "1.10.0") == kLevel2);
-  CHECK(announced_level("", "0.1.2") == kLevel1);
-  CHECK(announced_release("", "1.10.0") == "0.2");
-  CHECK(announced_release("0.3.1", "1.10.0") == "0.3.1");
-}
-
 // If this fails, a member was added to an event or a job without the mark of its level: see needed_level.h.
 TEST_CASE("the events and members of released levels are fixed", "[model][level]") {
   ReleasedMembers members;
