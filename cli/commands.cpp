@@ -63,6 +63,7 @@ Commands simulate_commands();
 Commands system_rebalance_commands();
 Commands server_commands();
 Commands service_commands();
+Commands settle_commands();
 Commands setup_commands();
 Commands stopped_commands();
 Commands template_commands();
@@ -129,6 +130,7 @@ constexpr CommandList kKernelCommands[] = {acl_method_commands,
                                            server_commands,
                                            root_keyring_commands,
                                            service_commands,
+                                           settle_commands,
                                            setup_commands,
                                            simulate_commands,
                                            system_rebalance_commands,

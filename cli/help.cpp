@@ -33,6 +33,7 @@ constexpr HelpGroup kGroups[] = {
     {"agent-info", "", HelpSection::machines},
     {"acl", "Access control: tokens, roles, policies and logins", HelpSection::access},
     {"alloc", "Shows allocations, their files and logs, and stops them", HelpSection::jobs},
+    {"cluster", "Sets up a secured cluster, and adds and removes machines", HelpSection::machines},
     {"config", "Checks configurations", HelpSection::machines},
     {"context", "Stores clusters, and switches between them", HelpSection::access},
     {"deployment", "Shows, promotes, pauses and fails deployments", HelpSection::jobs},

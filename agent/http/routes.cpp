@@ -101,6 +101,7 @@ constexpr Route kRoutes[] = {
     {"/v1/job/:job/scale", kWrite, Right::scale_job, scale_job, "", For::server},
     {"/v1/job/:job/submission", kGet, Right::read_job, job_submission, "version"},
     {"/v1/job/:job/health", kGet, Right::read_job, job_health, "", For::server},
+    {"/v1/job/:job/settle", kGet, Right::read_job, settle_job, "since", For::server},
     {"/v1/job/:job/logs", kGet, Right::read_logs, job_logs,
      "follow since until tail grep before after type group task from_index kept node", For::server},
     {"/v1/job/:job/usage", kGet, Right::read_job, job_usage, "since until all_nodes", For::server},
@@ -274,6 +275,7 @@ constexpr Route kRoutes[] = {
     {"/v1/procedure/:procedure", kGet, Right::own, read_procedure, "", For::server},
     {"/v1/procedure/:procedure", kDelete, Right::cancel_procedure, cancel_procedure, "", For::server},
     {"/v1/problems", kGet, Right::own, list_problems, "", For::server},
+    {"/v1/settle", kGet, Right::operator_read, settle_cluster, "since", For::server},
 
     {"/v1/status/leader", kGet, Right::none, status_leader},
     {"/v1/status/peers", kGet, Right::none, status_peers},

@@ -77,6 +77,8 @@ void resolve(const Call& call, core::server::ObjectKind object, std::function<vo
 
 // agent/http/operator/problems.cpp
 core::Status list_problems(const Call& call);
+core::Status settle_job(const Call& call);
+core::Status settle_cluster(const Call& call);
 
 // agent/http/jobs/health.cpp
 void job_health(const Call& call);

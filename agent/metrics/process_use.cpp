@@ -35,7 +35,7 @@ std::string process_series() {
   std::ifstream("/proc/self/statm") >> pages;
   std::string out;
   const auto add = [&](const char* name, const char* type, auto value) {
-    out += std::format("# HELP process_{0} process_{0}\n# TYPE process_{0} {1}\nprocess_{0} {2}\n", name,
+    out += std::format("# HELP process_{0} process_{0}\n# TYPE process_{0} {1}\nprocess_{0} {2:.15g}\n", name,
                        type, value);
   };
   add("cpu_seconds_total", "counter", seconds(used.ru_utime) + seconds(used.ru_stime));

@@ -234,6 +234,8 @@ inline constexpr Duration kAlertRecoveryMax = 30s;
 inline constexpr Duration kWebhookTimeMax = 10s;
 /// Causes in the health of a job; its reason | {}; {}; the rest is left out
 inline constexpr size_t kHealthCausesMax = 5, kHealthReasonBytesMax = 500;
+/// Open items in an answer of `job settle` or `cluster settle` | {}; the rest is left out
+inline constexpr size_t kOpenItemsMax = 50;
 /// Unfinished children that count for the health of a job | the oldest {}
 inline constexpr size_t kHealthChildrenMax = 20;
 

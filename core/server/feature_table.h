@@ -19,6 +19,7 @@
 #include "core/server/cluster/takeover.h"
 #include "core/server/duties/turn.h"
 #include "core/server/queries/losses.h"
+#include "core/server/queries/open_work.h"
 #include "core/server/reads.h"
 #include "core/server/rpc/rpc_rights.h"
 #include "core/server/types.h"
@@ -88,6 +89,8 @@ struct FeatureTable {
   std::string (*stamp_images)(const model::StateView&, const NodeId&) = nullptr;
   // Adds allocations of other nodes that this node prepares to take over. It may fetch their images.
   void (*add_arriving)(const model::StateView&, const NodeId&, std::vector<model::AllocPtr>&) = nullptr;
+  // Adds what the feature still has to do, besides its procedures.
+  void (*add_open_work)(OpenWork&) = nullptr;
 
   // ---- dry runs ----
 

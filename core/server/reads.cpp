@@ -110,6 +110,7 @@ struct Touch {
 
 void add_watch_keys(const model::Change& change, const Topics& topics, std::vector<WatchKey>& keys) {
   change.fact.visit(Touch{topics, keys});
+  if (is_watched(topics, Topic::anything)) keys.push_back({Topic::anything, ""});
   call_hooks(&Feature::server, &FeatureTable::add_watch_keys, change, topics, keys);
 }
 

@@ -35,10 +35,11 @@ enum class Topic : std::uint8_t {
   variables,
   variable,  // by namespace and path, likewise
   root_keys,
-  names,    // of the cluster network: core/features/network/server/directory.h
-  ingress,  // its records, and the jobs, allocations and services that it routes to
-  health,   // the stored verdict on any job
-  statuses  // any change to a job or an allocation
+  names,     // of the cluster network: core/features/network/server/directory.h
+  ingress,   // its records, and the jobs, allocations and services that it routes to
+  health,    // the stored verdict on any job
+  statuses,  // any change to a job or an allocation
+  anything
 };
 struct WatchKey {
   Topic topic = Topic::nodes;

@@ -17,15 +17,12 @@ namespace {
 constexpr CommandList kMachinesCommands[] = {cluster_init_commands,   cluster_join_commands,
                                              cluster_member_commands, cluster_remove_commands,
                                              cluster_leave_commands,  cluster_rotate_commands};
-constexpr HelpGroup kMachinesGroups[] = {
-    {"cluster", "Sets up a secured cluster, and adds and removes machines", HelpSection::machines}};
 
 }  // namespace
 
 extern const Feature kMachinesFeature{
     .name = "machines",
     .commands = kMachinesCommands,
-    .help_groups = kMachinesGroups,
     .before_restore = enroll::warn_of_old_root_keys,
 };
 

@@ -43,6 +43,16 @@ constexpr Duty kVolumeDuties[] = {FeatureDuty<Adopter>::duty(), FeatureDuty<Volu
                                   FeatureDuty<StandbyPlanner>::duty(), FeatureDuty<BackupSchedule>::duty(),
                                   FeatureDuty<DeploymentSnapshots>::duty()};
 
+void add_open_volumes(OpenWork& work) {
+  using enum model::DynamicHostVolumeState;
+  model::each_dynamic_host_volume(work.view, [&](const model::DynamicHostVolume& volume, const auto&) {
+    if ((volume.state == pending || volume.state == deleting) && work.is_about_volume(volume.ns, volume.name))
+      work.add(
+          {"volume", volume.id, volume.ns, "",
+           "volume " + volume.name + (volume.state == pending ? " is not ready yet" : " is being deleted")});
+  });
+}
+
 void find_volume_problems(State& s, ProblemSource::Findings& out) {
   const auto add = [&](std::vector<health::Suspicion> found) {
     std::ranges::move(found, std::back_inserter(out.found));
@@ -149,6 +159,7 @@ extern const FeatureTable kVolumesTable{.commands = kVolumesCommands,
                                         .warn_of_ineligible = warn_of_ineligible_standby,
                                         .describe_volume = describe_volume,
                                         .add_arriving = add_moving_allocs,
+                                        .add_open_work = add_open_volumes,
                                         .remedy_for_plan = advise_move,
                                         .gives_up_volume = health::is_unwritten_volume,
                                         .takes_over_volume = heir_of_volume,

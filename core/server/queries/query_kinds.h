@@ -120,6 +120,18 @@ struct ListProblems {
     visit("Level", &ListProblems::level);
   }
 };
+// What is still open (open_work.h). With kBlocks as its min_index, it waits until nothing is.
+struct Settle {
+  static constexpr QueryInfo kInfo{"settle", "settle", ReadFrom::view, Topic::anything};
+  static constexpr Index kBlocks{1};
+  std::string id = {};  // of a job; empty: the cluster
+  Index since = {};
+  template <class Visit>
+  static void fields(Visit&& visit) {
+    visit("JobID", &Settle::id);
+    visit("Since", &Settle::since);
+  }
+};
 // The names, by id, of the nodes that have had allocations of the job or of its children.
 struct ListJobNodes {
   static constexpr QueryInfo kInfo{"job-nodes", "job.nodes", ReadFrom::view, Topic::statuses};
@@ -454,7 +466,7 @@ struct QueryKinds
             ListRootKeys, ListPublicKeys, ListCsiVolumes, GetCsiVolume, ListCsiPlugins, GetCsiPlugin,
             GetCsiListing, GetJobSubmission, GetJobScale, ListHostVolumes, GetHostVolume, ListVolumeClaims,
             Simulate, PlanRebalance, ListJobsWithoutVaultIdentity, ListNodeUsage, GetJobHealth, ListJobHealth,
-            ListJobNodes, ListProblems> {
+            ListJobNodes, ListProblems, Settle> {
   using Other = FeatureQuery;
 };
 using QueryRequest = OneOf<QueryKinds>;

@@ -20,6 +20,7 @@ Result<QueryAnswer> view_answer(const model::StateView&, const GetJobHealth&, co
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobHealth&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListProblems&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobNodes&, const Query&);
+Result<QueryAnswer> view_answer(const model::StateView&, const Settle&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListScalingPolicies&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListJobsWithoutVaultIdentity&, const Query&);
 Result<QueryAnswer> view_answer(const model::StateView&, const ListNodeUsage&, const Query&);

@@ -16,6 +16,7 @@
 #include "tests/sim/fleet/operator.h"
 #include "tests/sim/fleet/registrar.h"
 #include "tests/sim/fleet/root_keys.h"
+#include "tests/sim/fleet/settling.h"
 #include "tests/sim/fleet/volumes/owner.h"
 
 namespace sim::fleet {
@@ -142,6 +143,7 @@ class History {
     archive_.calm();
     images_.calm();
     settle(kHealingMost, "after healing: ");
+    if (world_.broken().empty()) check_settling(fleet_, world_.rng().fork());
   }
 
   std::string unrest() const {

@@ -96,7 +96,7 @@ std::vector<core::metrics::Counter> TrafficReporter::counters_for(const core::us
   const auto& bounds = core::usage::kLatencyBounds;
   labels.push_back({"le", ""});
   for (std::size_t i = 0; i <= bounds.size(); ++i) {
-    labels.back().value = i < bounds.size() ? std::format("{}", bounds[i]) : "+Inf";
+    labels.back().value = i < bounds.size() ? std::format("{:g}", bounds[i]) : "+Inf";
     out.push_back(metrics_.counter("nomad.ingress.latency_bucket", labels));
   }
   return out;
