@@ -122,6 +122,22 @@ TEST_CASE("redirects that a visitor follows in a circle are counted, and are a p
   CHECK(site.counted.looped == site.counted.requests);
 }
 
+TEST_CASE("redirects that are too slow to show their circle do not end its problem", "[ingress]") {
+  VisitedSite site;
+  site.pass(3min, [&](int second) {
+    for (int step = 0; step < 10; ++step)
+      site.visit({.status = 302, .visitor = std::format("192.0.2.{}", second), .port = 80});
+  });
+  REQUIRE(site.problem().cause == CauseKind::redirect_loop);
+  if (GENERATE(false, true)) site.change_leader();
+  const auto redirected = [&](int) { site.visit({.status = 302}); };
+  site.pass(3min, redirected);
+  CHECK(site.problem().cause == CauseKind::redirect_loop);
+  SECTION("a page ends it") { site.pass(2min, browsing(site)); }
+  SECTION("so does time, for a site that only redirects") { site.pass(15min, redirected); }
+  CHECK(site.problem().cause == CauseKind::none);
+}
+
 TEST_CASE("a path that always fails is named, and stays a problem until it answers", "[ingress]") {
   // The second is a load balancer that the ingress does not trust.
   const std::string visitor = GENERATE("", "10.0.0.1");

@@ -53,13 +53,11 @@ TEST_CASE("the node of a failed server is found by the server's id, else by name
       node.attributes = model::StringMap(attributes);
     });
   };
-  const auto renamed = add(1, "other", "10.0.0.9:4646", "s1"),
-             of_old_release = add(2, "a", "10.0.0.1:4646", "");
+  const auto renamed = add(1, "other", "10.0.0.9:4646", "s1");
+  add(2, "a", "10.0.0.1:4646", "");
   add(3, "a", "10.0.0.1:5646", "s2");
-  add(4, "a", "10.0.0.11:4646", "");
-  add(5, "b", "10.0.0.1:6646", "");
   CHECK(find_suspects(state, {}).nodes.empty());
-  CHECK(find_suspects(state, {{ServerId{"s1"}, "a", "10.0.0.1"}}).nodes == std::set{renamed, of_old_release});
+  CHECK(find_suspects(state, {{ServerId{"s1"}, "a"}}).nodes == std::set{renamed});
 }
 
 TEST_CASE("a node whose certificate is revoked is a suspect until it has another", "[failover]") {

@@ -57,7 +57,7 @@ TEST_CASE("the nodes of a copy are told the paths of the original, also after it
   REQUIRE(compose::make_copy_of("shop", &original, nullptr, copy).ok());
   CHECK(paths_of(copy) == R"(["/srv/orders"])");
   REQUIRE(compose::make_copy_of("shop", nullptr, &copy, later).ok());
-  CHECK(later == copy);
+  CHECK(to_json(later) == to_json(copy));
   auto reader = mounting("staging", "'/srv/link:/a:ro'");
   REQUIRE(compose::make_copy_of("shop", &original, nullptr, reader).ok());
   CHECK(paths_of(reader) == "");
