@@ -26,6 +26,7 @@ Test
   make unit ONLY=core/raft   unit tests of one folder, or of all
   make integration ONLY=jobs integration tests of one folder, or of all
   make scenarios ONLY=calm   end-to-end tests in namespaces: one, or all
+  make stress ONLY=calm      one of them five times, with pauses of its agents
   make sim SEED=4711         replay one history; SIM_SEEDS=n: run n of them
   make sim-gossip            the same for gossip
   make sim-client            the same for one client

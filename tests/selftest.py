@@ -16,7 +16,7 @@ from unittest import mock
 
 import check_all
 from check_all import ROOT, Step
-from end_to_end import durations, pool
+from end_to_end import costs, pool
 from soak.ledger import Ledger, Span, unannounced
 
 
@@ -75,7 +75,7 @@ class Steps(WithFolder):
 
 class Queue(WithFolder):
     def run_queue(self, *arguments: str | pathlib.Path) -> tuple[int, list[str]]:
-        done = subprocess.run([ROOT / 'tests/end_to_end/main.py', '--times', self.folder / 'times', *arguments], capture_output=True, text=True)
+        done = subprocess.run([ROOT / 'tests/end_to_end/main.py', '--costs', self.folder / 'costs', *arguments], capture_output=True, text=True)
         return done.returncode, done.stdout.splitlines()
 
     def test_a_program_passes_only_if_it_says_so_and_succeeds(self) -> None:
@@ -97,18 +97,27 @@ class Queue(WithFolder):
         self.assertEqual(sorted((self.folder / 'ran').read_text().splitlines()), [r'one\, \[two\]', 'three'])
         self.assertEqual(self.run_queue('--cases', self.script('catch', 'echo 0 passed, 0 failed'))[0], 1)
 
-    def test_measured_times_are_read_back_roughly(self) -> None:
-        durations.write(self.folder / 'times', {'case a b': 0.2, 'case c d': 31, 'scenario e': 3})
-        self.assertEqual(durations.read(self.folder / 'times'), {'case c d': 30, 'scenario e': 5})
+    def test_measured_costs_are_read_back_roughly(self) -> None:
+        costs.write(self.folder / 'costs', {'case a b': costs.Cost(31.2, 0.26, 5 * costs.MIB + 1)})
+        self.assertEqual(costs.read(self.folder / 'costs'), {'case a b': costs.Cost(31, 0.3, 5 * costs.MIB)})
 
-    def test_the_committed_durations_can_be_read(self) -> None:
-        self.assertLessEqual({name.split()[0] for name in durations.read()}, durations.USUAL_SECONDS.keys())
+    def test_the_committed_costs_can_be_read(self) -> None:
+        self.assertLessEqual({name.split()[0] for name in costs.read()}, costs.USUAL.keys())
+
+    def test_stress_pauses_an_agent_for_each_seed(self) -> None:
+        (self.folder / 'agent').write_text('while sleep 0.1; do :; done')
+        (self.folder / 'nomad').symlink_to('/bin/sh')
+        program = self.script('program', f"""cd {self.folder}; ./nomad agent & agent=$!
+            timeout 60 sh -c "until grep -q 'State:.t' /proc/$agent/status; do sleep 0.01; done"; paused=$?
+            kill -9 $agent; wait $agent; echo 1 passed, $paused failed""")
+        self.assertEqual(self.run_queue('--stress', '1-2', '--programs', program)[1][-1], '2 passed, 0 failed')
 
     def test_tests_that_do_not_fit_together_take_turns_and_let_others_pass(self) -> None:
         self.check_turns(resource='ports', memory=1)
         self.check_turns(resource='', memory=6)
+        self.check_turns(resource='', memory=1, processors=0.6)
 
-    def check_turns(self, resource: str, memory: int) -> None:
+    def check_turns(self, resource: str, memory: int, processors: float = 0) -> None:
         started, third_runs = [], threading.Event()
 
         def test(name: str, resource: str, memory: int) -> pool.Test:
@@ -117,9 +126,9 @@ class Queue(WithFolder):
                 if name == 'third':
                     third_runs.set()
                 return pool.Outcome('', int(third_runs.wait(60)), 0)
-            return pool.Test(name, run, resource, memory)
+            return pool.Test(name, run, resource, memory, 0 if name == 'third' else processors)
         tests = [test('first', resource, memory), test('second', resource, memory), test('third', '', 1), test('too large', '', 11)]
-        ended = list(pool.run(tests, pool.Limits(3, 3, 10), lambda: True))
+        ended = list(pool.run(tests, pool.Limits(1, 3, 10, 1), lambda: True))
         self.assertEqual((started[2:], [outcome.passed for _, outcome, _ in ended]), (['second', 'too large'], [1] * 4))
 
     def test_a_test_that_must_be_alone_runs_at_the_end(self) -> None:

@@ -203,6 +203,12 @@ test-kernel: kernel-programs | $(filter demo test,$(MAKECMDGOALS))
 
 scenarios: $(PROGRAM) $(NEXT) | released
 	@$(WITH_PROGRAM) $(PACE) tests/scenarios/run.py $(ONLY)
+SEEDS ?= 1-5
+stress: $(PROGRAM) $(NEXT) | released
+	@$(if $(ONLY)$(NAME),,$(error Name a scenario with ONLY, or integration cases with NAME))
+	@$(if $(NAME),$(MAKE) --no-print-directory SAN= VARIANT=quick $(INTEGRATION))
+	@$(WITH_PROGRAM) $(PACE) tests/end_to_end/main.py --stress $(SEEDS) \
+	  $(if $(NAME),--cases $(INTEGRATION),--scenarios $(ONLY))
 test-real: build/nomad
 	@NOMAD_BIN=build/nomad tests/real/run.py $(ONLY)
 soak: $(PROGRAM) | $(RELEASED)
@@ -264,5 +270,5 @@ check-all:
 .PHONY: next-release released released-optimized test-deps bench-programs \
   kernel-programs test-kernel simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
-  scenarios test-real soak guest-test dist-test fuzz bench bench-save bench-compare \
+  scenarios stress test-real soak guest-test dist-test fuzz bench bench-save bench-compare \
   bench-quick bench-released install-test lint standalone check-all

@@ -3,42 +3,58 @@
 """Runs integration cases, scenarios and other test programs from one queue, the longest first. Ends with
 "N passed, N failed". tests/run.sh, which calls it, judges the skips."""
 import argparse
-import collections
+import functools
 import os
 import pathlib
 import sys
 import time
 
-import durations
+import costs
+import groups
 import pool
 import sources
+import stress
 
-MEASURED = pathlib.Path(__file__).resolve().parents[2] / 'build/durations.txt'
+MEASURED = pathlib.Path(__file__).resolve().parents[2] / 'build/costs.txt'
 LONGEST_SHOWN = 10
 
 
-def print_times(measured: dict[str, float], elapsed: float) -> None:
-    by_kind: collections.Counter[str] = collections.Counter()
-    for name, seconds in measured.items():
-        by_kind[name.split()[0]] += round(seconds)
-    print(f'the queue took {elapsed:.0f} s, its tests together:', ', '.join(f'{kind}s {seconds} s' for kind, seconds in sorted(by_kind.items())))
-    for name, seconds in collections.Counter(measured).most_common(LONGEST_SHOWN):
-        print(f'{seconds:6.0f} s  {name}')
+def print_costs(measured: dict[str, costs.Cost], elapsed: float) -> None:
+    print(f'the queue took {elapsed:.0f} s; its tests together {sum(cost.seconds for cost in measured.values()):.0f} s, '
+          f'and {sum(cost.processor_seconds for cost in measured.values()):.0f} s of the processors')
+    for name, cost in sorted(measured.items(), key=lambda row: -row[1].seconds)[:LONGEST_SHOWN]:
+        print(f'{cost.seconds:6.0f} s {cost.processor_seconds:5.0f} s {cost.memory // costs.MIB:5} MiB  {name}')
 
 
-def run_all(tests: list[pool.Test], limits: pool.Limits, times: pathlib.Path) -> int:
-    table, began = durations.read(), time.monotonic()
-    longest_first = sorted(tests, key=lambda test: -durations.expected(table, test.name))
+def run_all(found: list[sources.Source], limits: pool.Limits, seeds: range | None, table_of_run: pathlib.Path) -> int:
+    table, parents, began = costs.read(), groups.own_folders(), time.monotonic()
+    tests, launchers = [], {}
+    for source in sorted(found, key=lambda source: -costs.expected(table, source.name).seconds):
+        cost = costs.expected(table, source.name)
+        for seed in seeds or [None]:
+            name = source.name if seed is None else f'{source.name}, with the pauses of seed {seed}'
+            launchers[name] = groups.Launcher(parents) if seed is None else stress.Pausing(parents, seed)
+            tests.append(pool.Test(name, functools.partial(source.run, launchers[name].call), source.resource, cost.memory,
+                                   cost.processors, source.alone))
     measured, passed, failed = {}, 0, 0
-    for test, outcome, seconds in pool.run(longest_first, limits, pool.Load().has_room):
+    for test, outcome, seconds in pool.run(tests, limits, pool.Load().has_room):
         print(f'-- {time.strftime("%T")} {test.name} ({seconds:.0f} s)\n{outcome.output}', end='', flush=True)
-        measured[test.name] = seconds
+        use = launchers[test.name].use or groups.Use(test.processors * seconds, test.memory)
+        measured[test.name] = costs.Cost(seconds, use.processor_seconds, use.memory)
         passed += outcome.passed
         failed += outcome.failed
-    durations.write(times, measured)
-    print_times(measured, time.monotonic() - began)
+    if not seeds:
+        costs.write(table_of_run, measured)
+    print_costs(measured, time.monotonic() - began)
     print(f'{passed} passed, {failed} failed')
     return 1 if failed else 0
+
+
+def seed_range(text: str) -> range:
+    first, _, last = text.partition('-')
+    if not (seeds := range(int(first), int(last or first) + 1)):
+        raise ValueError(text)
+    return seeds
 
 
 def main() -> int:
@@ -47,7 +63,8 @@ def main() -> int:
     parser.add_argument('--scenarios', nargs='*', metavar='NAME', help='these scenarios, or folders such as features/volumes/; without names, all that CI runs')
     parser.add_argument('--programs', nargs='+', default=[], metavar='PATH', help='programs that end with "N passed, N failed"')
     parser.add_argument('--jobs', type=int, default=os.environ.get('JOBS') or None, help='how many run at a time; default: $JOBS, or by the load')
-    parser.add_argument('--times', type=pathlib.Path, default=MEASURED, metavar='FILE', help='gets the measured times; default: build/durations.txt')
+    parser.add_argument('--costs', type=pathlib.Path, default=MEASURED, metavar='FILE', help='gets the measured costs; default: build/costs.txt')
+    parser.add_argument('--stress', type=seed_range, metavar='SEEDS', help='1-5, or 3: runs each test once for each seed, with pauses of its agents')
     options = parser.parse_args()
     if options.jobs is not None and options.jobs < 1:
         parser.error('at least one test must run at a time')
@@ -58,7 +75,7 @@ def main() -> int:
         tests += sources.cases(options.cases, os.environ.get('NAME', ''))
     if not tests:
         parser.error('no tests are named')
-    return run_all(tests, pool.limits(options.jobs), options.times)
+    return run_all(tests, pool.limits(options.jobs), options.stress, options.costs)
 
 
 if __name__ == '__main__':

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Runs tests side by side, as many as the machine has room for."""
+"""Runs tests side by side, as many as fit by their measured costs."""
 import concurrent.futures
 import dataclasses
 import os
@@ -7,12 +7,12 @@ import pathlib
 import time
 from collections.abc import Callable, Iterator
 
-# The tests mostly wait, but not all equally. The least number always runs. More start only while there is room, since
-# busy processors would only bring each test closer to its time limits.
-JOBS_PER_PROCESSOR_MIN = 2
-JOBS_PER_PROCESSOR_MAX = 4
+# The tests mostly wait, so many fit. Their costs are means, and may be from a faster machine: so a test beyond the first
+# for each processor also starts only while the processors have room.
+JOBS_PER_PROCESSOR_MAX = 8
+PROCESSOR_SHARE = 0.8
 BUSY_SHARE_MAX = 0.75
-SAMPLE_SECONDS = 0.5
+SAMPLE_SECONDS = 0.25
 MEMORY_SHARE = 0.8  # the rest is for the system, and for the work beside the tests
 GIB = 1 << 30
 
@@ -30,6 +30,7 @@ class Test:
     run: Callable[[], Outcome]
     resource: str = ''  # tests that name the same one take turns
     memory: int = GIB  # bytes at its peak
+    processors: float = 0  # its mean use
     alone: bool = False  # runs at the end, with no other beside it
 
 
@@ -38,13 +39,14 @@ class Limits:
     least: int
     most: int
     memory: int  # bytes for all running tests
+    processors: float = float('inf')  # for them too, beyond the least number
 
 
 def limits(jobs: int | None) -> Limits:
     """For this machine. With `jobs`, so many run at a time whatever the load is."""
     processors = len(os.sched_getaffinity(0))
     memory = os.sysconf('SC_PAGE_SIZE') * os.sysconf('SC_PHYS_PAGES')
-    return Limits(jobs or JOBS_PER_PROCESSOR_MIN * processors, jobs or JOBS_PER_PROCESSOR_MAX * processors, int(memory * MEMORY_SHARE))
+    return Limits(jobs or processors, jobs or JOBS_PER_PROCESSOR_MAX * processors, int(memory * MEMORY_SHARE), processors * PROCESSOR_SHARE)
 
 
 def processor_ticks() -> tuple[int, int]:
@@ -85,6 +87,8 @@ def run(tests: list[Test], allowed: Limits, has_room: Callable[[], bool]) -> Ite
         if any(test.alone or one.alone for one in running.values()):
             return False
         if test.resource and any(one.resource == test.resource for one in running.values()):
+            return False
+        if len(running) >= allowed.least and test.processors + sum(one.processors for one in running.values()) > allowed.processors:
             return False
         return not running or test.memory + sum(one.memory for one in running.values()) <= allowed.memory
 

@@ -10,6 +10,7 @@ import termios
 from typing import Any
 
 from harness import host, programs
+from harness.client import Client, Target
 
 JOBS = programs.ROOT / 'tests/scenarios/jobs'
 URL = 'http://127.0.0.1:4646'
@@ -75,7 +76,7 @@ def cni_plugins() -> pathlib.Path:
     return folder
 
 
-class Agent:
+class Agent(Client):
     url = URL
 
     def __init__(self, official: bool, client: str = '', more: str = '', token: str = '', consul: str = '') -> None:
@@ -94,8 +95,7 @@ class Agent:
     def __exit__(self, *_: object) -> None:
         for job in self.get('/v1/jobs') or []:
             self.ask(f'/v1/job/{job["ID"]}', method='DELETE')
-        host.until('all tasks have ended', lambda: all(
-            one['ClientStatus'] in ('complete', 'failed') for one in self.get('/v1/allocations') or []))
+        self.watch('all tasks have ended', '/v1/allocations', lambda found: all(one['ClientStatus'] in ('complete', 'failed') for one in found))
         self.ask('/v1/client/gc')
         self.stop()
 
@@ -114,9 +114,8 @@ class Agent:
     def ask(self, path: str, body: Any = None, method: str | None = None) -> tuple[int, Any]:
         return host.http(self.url + path, body, method, {'X-Nomad-Token': self.token})
 
-    def get(self, path: str) -> Any:
-        status, body = self.ask(path)
-        return body if status == 200 else None
+    def target(self) -> Target:
+        return Target((self.url,), self.token, (host.WORK / 'ca/ca.pem').read_text() if self.url.startswith('https') else '')
 
     def command(self, *words: Any, program: str | None = None) -> tuple[int, str]:
         done = subprocess.run([program or self.program, *words], env={**os.environ, 'NOMAD_ADDR': self.url, 'NOMAD_TOKEN': self.token},
@@ -149,11 +148,12 @@ class Agent:
         """Waits until each group of the job has an allocation with one of these statuses, and returns them."""
         groups = len(self.get(f'/v1/job/{job}')['TaskGroups'])
 
-        def reached() -> list[Any]:
-            found = {one['TaskGroup']: one for one in reversed(self.allocations(job)) if one['ClientStatus'] in statuses}
+        def reached(allocations: list[Any]) -> list[Any]:
+            newest_first = reversed(sorted(allocations, key=lambda one: one['CreateIndex']))
+            found = {one['TaskGroup']: one for one in newest_first if one['ClientStatus'] in statuses}
             return list(found.values()) if len(found) == groups else []
         try:
-            return host.until(f'{job} is {statuses[0]} on {self.name}', reached)
+            return self.watch(f'{job} is {statuses[0]} on {self.name}', f'/v1/job/{job}/allocations', reached)
         except TimeoutError as error:
             failed = [one.get('FailedTGAllocs') for one in self.get(f'/v1/job/{job}/evaluations')]
             raise TimeoutError(f'{error}: {[last_events(one) for one in self.allocations(job)] or failed}') from None

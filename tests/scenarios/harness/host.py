@@ -64,6 +64,16 @@ def print_logs() -> None:
         print(f'--- {log.name}', *log.read_text(errors='replace').splitlines()[-8:], sep='\n')
 
 
+def keep_evidence(folder: pathlib.Path) -> None:
+    """Copies the whole logs, and each server's state, which has the events of tasks and nodes."""
+    servers = [found for depth in range(1, 4) for found in WORK.glob('*/' * depth + 'server/state.db*')]
+    for file in [*WORK.glob('*.log'), *servers]:
+        with contextlib.suppress(OSError):
+            (copy := folder / file.relative_to(WORK)).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(file, copy)
+    print(f'--- the whole logs and the states are in {folder}')
+
+
 def print_processes() -> None:
     """Shows where a process hangs."""
     print('--- processes: pid, name, state, parent, what it waits in')

@@ -7,9 +7,9 @@ import re
 import shlex
 import signal
 import subprocess
-from typing import Any
 
 from harness import host, programs
+from harness.client import Client, Target
 
 SWITCH = '10.8.0.254'  # the scenario's own address
 
@@ -20,7 +20,7 @@ def plug_in_switch() -> None:
         mkdir {host.WORK}/bin; ln -s {programs.OURS} {host.WORK}/bin/nomad""")
 
 
-class Machine:
+class Machine(Client):
     COMMAND_SECONDS_MAX = 120
 
     def __init__(self, name: str, number: int) -> None:
@@ -55,9 +55,13 @@ class Machine:
         assert code == 0, f'{self.name}$ {script}: {said}'
         return said
 
-    def get(self, path: str) -> Any:
-        code, said = self.run(f'nomad operator api {shlex.quote(path)} 2>&1')
-        return json.loads(said) if code == 0 and said.startswith(('{', '[', '"')) else None
+    def target(self) -> Target:
+        """What the machine's own `nomad` command would ask."""
+        stored = self.home / '.config/nomad/contexts.json'
+        contexts = json.loads(stored.read_text()) if stored.exists() else {}
+        context = (contexts.get('Contexts') or {}).get(contexts.get('Current'), {'Address': 'http://127.0.0.1:4646'})
+        return Target((context['Address'], *(context.get('Fallbacks') or [])), context.get('Token', ''), context.get('Authority', ''),
+                      context.get('TLSServerName', ''), self.holder.pid)
 
     def set_up(self, command: str) -> str:
         """Runs `nomad cluster init` or `join` in the foreground, and returns what it prints before its agent's log."""
@@ -84,8 +88,7 @@ class Machine:
         self.ok(f'printf %s {shlex.quote(text)} >{path}')
 
     def token(self) -> str:
-        contexts = json.loads((self.home / '.config/nomad/contexts.json').read_text())
-        return str(contexts['Contexts'][contexts['Current']]['Token'])
+        return self.target().token
 
 
 def join_command(printed: str, role: str) -> str:

@@ -6,12 +6,14 @@ import contextlib
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import time
 import traceback
+from collections.abc import Callable
 
 from harness import host, programs
 from harness.scenario import Results, Scenario
@@ -20,6 +22,7 @@ NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', 
 # Scenarios mostly wait. Their files are in memory.
 JOBS_PER_PROCESSOR = 3
 BYTES_PER_JOB = 2 << 30
+FAILED = programs.ROOT / 'build/failed'
 SANITIZER_REPORTS = pathlib.Path('/dev/shm/sanitizer-reports')  # tests/sanitizer_reports.cpp
 
 
@@ -63,6 +66,8 @@ def run_inside(scenario: Scenario) -> int:
     if results.failures:
         host.print_logs()
         host.print_processes()
+        shutil.rmtree(FAILED / scenario.name, ignore_errors=True)
+        host.keep_evidence(FAILED / scenario.name)
     for failure in results.failures:
         print(f'failed: {scenario.name}: {failure}')
     print(f'{scenario.name}: {results.passed} checks hold, {len(results.failures)} do not ({time.monotonic() - began:.0f} s)')
@@ -79,12 +84,12 @@ def skip_reason(scenario: Scenario) -> str:
     return programs.install(scenario.needs) or scenario.prepare()
 
 
-def run_apart(scenario: Scenario, script: str) -> tuple[bool, str]:
+def run_apart(scenario: Scenario, script: str, call: Callable[..., int] = subprocess.call) -> tuple[bool, str]:
     """Runs a scenario in its namespaces, through the script that lists it. Returns whether it has passed, and its output."""
     name, seconds_max = scenario.name, scenario.seconds_max * host.PATIENCE
     with tempfile.TemporaryFile('w+', errors='replace') as output:
         try:
-            code = subprocess.call([*NAMESPACES, sys.executable, '-uB', script, '--inside', name], stdin=subprocess.DEVNULL,
+            code = call([*NAMESPACES, sys.executable, '-uB', script, '--inside', name], stdin=subprocess.DEVNULL,
                                    stdout=output, stderr=output, timeout=seconds_max)
         except subprocess.TimeoutExpired:
             code = None
