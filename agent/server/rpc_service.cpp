@@ -155,12 +155,15 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
   auto asked = decode_query(body, acl_.enforced());
   if (!asked.ok()) return done(asked.error());
   if (asked->is<cs::ResolveToken>())
-    return identities_.report(*asked, [&driver = driver_,
-                                       done](const core::Result<core::acl::Report>& report) {
-      if (!report.ok()) return done(report.error());
-      done(core::to_compact_json(cs::QueryReply{
-          .found = true, .json = core::to_json(*report), .index = driver.view()->index(), .next_token = {}}));
-    });
+    return identities_.report(*asked,
+                              [&driver = driver_, done](const core::Result<core::acl::Report>& report) {
+                                if (!report.ok()) return done(report.error());
+                                done(core::to_compact_json(cs::QueryReply{.found = true,
+                                                                          .json = core::to_json(*report),
+                                                                          .index = driver.view()->index(),
+                                                                          .next_token = {},
+                                                                          .selects = true}));
+                              });
   if (asked->is<cs::GetRecord, cs::ListRecords>()) return done(Error{Errc::denied, "Permission denied"});
   if (const auto may = acl_.enforced() ? cs::check_query(*driver_.view(), *asked) : core::ok_status();
       !may.ok())
@@ -175,7 +178,8 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
                          .index = answer->index,
                          .known_leader = answer->known_leader,
                          .last_contact = answer->last_contact,
-                         .next_token = answer->next_token};
+                         .next_token = answer->next_token,
+                         .selects = true};
     done(core::to_compact_json(reply));
   });
 }

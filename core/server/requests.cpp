@@ -233,7 +233,7 @@ struct Take {
       return;
     }
     if (heartbeat && heartbeat->status == model::NodeStatus::ready)
-      s.duties->roll_call.on_heartbeat(*s.view, heartbeat->node, heartbeat->settled, s.now);
+      s.duties->roll_call.on_heartbeat(*s.view, heartbeat->node, heartbeat->settled.value_or(Index{}), s.now);
     if (auto* answer = std::get_if<Answer>(&*prepared)) {
       note_life(*s.duties, heartbeat, *answer, s.now);
       answer->nodes = s.view->node_count();

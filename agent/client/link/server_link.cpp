@@ -373,16 +373,18 @@ void ServerLink::on_epoch(core::Index epoch) {
 }
 
 void ServerLink::on(const cc::Fetch& request) {
-  call(cs::FetchAllocs{.node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs},
-       [this](core::Result<core::Bytes> body) {
-         auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
-         if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
-         auto allocs = cs::unpack(std::move(*fetched));
-         if (allocs.ok())
-           tell_(cc::Fetched{std::move(*allocs)});
-         else
-           tell_(cc::FetchFailed{allocs.error()});
-       });
+  call(
+      cs::FetchAllocs{
+          .node = node_.id, .secret_id = node_.secret_id, .allocs = request.allocs, .waits = true},
+      [this](core::Result<core::Bytes> body) {
+        auto fetched = net::rpc::decoded<cs::FetchedAllocs>(body);
+        if (!fetched.ok()) return tell_(cc::FetchFailed{fetched.error()});
+        auto allocs = cs::unpack(std::move(*fetched));
+        if (allocs.ok())
+          tell_(cc::Fetched{std::move(*allocs)});
+        else
+          tell_(cc::FetchFailed{allocs.error()});
+      });
 }
 
 void ServerLink::on(const cc::Report& report) {

@@ -60,8 +60,9 @@ struct UpdateNodeStatus {  // a client's heartbeat
   NodeId node;
   std::string secret_id;
   model::NodeStatus status = model::NodeStatus::ready;
-  // The newest epoch in which the node has stopped all that a restore dropped.
-  Index settled = {};
+  // The newest epoch in which the node has stopped all that a restore dropped. Clients always send it:
+  // a server of 0.6 releases a node that sends none after a while.
+  std::optional<Index> settled = {};
   std::string instance = {};  // core/model/node/instance.h
   Witnessed witnessed = {};
   template <class Visit>

@@ -10,7 +10,7 @@ Result<Prepared> prepare(const SendSnapshotPiece& command, Setting&) {
   return Prepared(Write{command.piece, {}});
 }
 
-Result<Prepared> prepare(const RestoreSnapshot& command, Setting& s) {
+Result<Prepared> prepare(const RestoreSnapshot& command, Setting&) {
   if (command.snapshot.restore.empty()) return Error{Errc::invalid, "the restore request has no restore ID"};
   auto event = command.snapshot;
   event.roll_call = true;

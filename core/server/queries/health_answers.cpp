@@ -30,7 +30,7 @@ Result<QueryAnswer> view_answer(const model::StateView& view, const GetJobHealth
   return answer_at(view, to_json(health::explain(view, *job, request.now)));
 }
 
-Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems& request, const Query&) {
+Result<QueryAnswer> view_answer(const model::StateView& view, const ListProblems&, const Query&) {
   json::Writer w;
   w.begin_array();
   for (const auto& problem : health::listed_problems(view)) encode(w, problem);

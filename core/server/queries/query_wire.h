@@ -66,7 +66,7 @@ struct QueryReply {
   bool known_leader = true;
   Duration last_contact{};
   std::string next_token;
-  bool selects = true;  // without it, a client of 0.6 refuses a filtered list
+  bool selects = false;  // servers set it; otherwise a client of 0.6 refuses a filtered list
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("Found", &QueryReply::found);

@@ -59,7 +59,7 @@ struct FetchAllocs {
   NodeId node;
   std::string secret_id;
   std::vector<AllocId> allocs;
-  bool waits = true;  // without it, a server of 0.6 leaves out the allocations that must wait
+  bool waits = false;  // clients set it; otherwise a server of 0.6 leaves out the allocations that must wait
   template <class Visit>
   static void fields(Visit&& visit) {
     visit("NodeID", &FetchAllocs::node);

@@ -15,8 +15,8 @@ constexpr core::Duration kSettlingStep = 20ms, kSettlingMost = 15min, kQuietAfte
 std::string moving_parts(const core::model::StateView& state, const core::model::JobKey& job) {
   std::string out;
   for (const auto& alloc : state.pick_of(job, core::model::holds_room))
-    out += std::format("{} is {} and to {}; ", label(*alloc), to_word(alloc->client_status),
-                       to_word(alloc->desired_status));
+    out += std::format("{} is {} and to {}; ", label(*alloc), core::to_word(alloc->client_status),
+                       core::to_word(alloc->desired_status));
   core::Index deployed;
   for (const auto& one : state.deployments_of(job)) deployed = std::max(deployed, one->modify_index);
   return out + "deployed at " + to_string(deployed);

@@ -106,18 +106,18 @@ TEST_CASE("only a report of this epoch releases a node", "[leader][restore]") {
   RollCall call;
   call.rebuild(*view, begun);
   call.on_heartbeat(*view, s.one->id, Index{}, begun);
-  call.on_heartbeat(*view, s.two->id, std::nullopt, begun);
   CHECK_FALSE(call.advance(*view, begun));
   CHECK(call.next_deadline() == begun + RollCall::kGathering);
   CHECK(call.advance(*view, begun + RollCall::kGathering).value().released.empty());
   call.agenda.close_batch()(false, begun + RollCall::kGathering);
-  CHECK(call.advance(*view, begun + RollCall::kUnreported).value().released == std::vector{s.two->id});
-  call.agenda.close_batch()(false, begun + RollCall::kUnreported);
+  call.on_heartbeat(*view, s.two->id, RollScene::kEpoch, begun + 45s);
+  CHECK(call.advance(*view, begun + 45s).value().released == std::vector{s.two->id});
+  call.agenda.close_batch()(false, begun + 45s);
   call.on_heartbeat(*view, s.one->id, RollScene::kEpoch, begun + 1min);
   CHECK(call.advance(*view, begun + 1min).value().released.size() == 2);
 }
 
-TEST_CASE("a heartbeat without a report differs from one of release 0.3", "[leader][restore]") {
+TEST_CASE("a heartbeat names the epoch 0 too, which servers of release 0.6 need", "[leader][restore]") {
   server::UpdateNodeStatus beat;
   beat.settled = Index{};
   CHECK(from_json<server::UpdateNodeStatus>(to_compact_json(beat)).value().settled.has_value());
