@@ -32,6 +32,7 @@ Test
   make sim-client            the same for one client
   make sim-cluster           the same for servers, clients and their data
   make lint                  layering, format, clang-tidy, script linters
+  make types                 the types of the new scripts of the web pages
   make check-all             the steps that are due, or ONLY=step: all of the
                              above, also on a fresh Debian 12 and 13, and:
   make test-real ONLY=vault    beside HashiCorp Nomad and other real programs

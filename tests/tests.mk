@@ -267,8 +267,29 @@ standalone:
 check-all:
 	@tests/check_all.py $(ONLY)
 
+# The types of the pages' scripts (tests/web/types). Mithril's are those of Debian's version.
+TYPESCRIPT := build/others/typescript
+TYPE_PACKAGES := typescript@7.1.2 @types/mithril@1.1.17
+TYPES_INSTALLED := $(TYPESCRIPT)/installed-$(subst /,-,$(subst $() ,-,$(TYPE_PACKAGES)))
+$(TYPES_INSTALLED):
+	@rm -rf $(@D) && mkdir -p $(@D)
+	$(Q)npm install --prefix $(@D) --no-save --no-package-lock --ignore-scripts \
+	  --no-audit --no-fund --loglevel=error $(TYPE_PACKAGES)
+	@touch $@
+$(OUT)/declarations: $(call objects,tests/web/types) $(call libs,core)
+	$(Q)$(CXX) $(LDFLAGS) $^ $(CORE_LIBS) -o $@
+$(OUT)/api.d.ts: $(OUT)/declarations
+	$(Q)$< >$@.new && mv $@.new $@
+ifeq ($(VARIANT),quick)
+types: $(OUT)/api.d.ts $(TYPES_INSTALLED)
+	@node tests/web/types/check.mjs $(TYPESCRIPT)/node_modules/.bin/tsc $<
+else
+types:
+	@$(MAKE) --no-print-directory SAN= VARIANT=quick ARCH=$(NATIVE) types
+endif
+
 .PHONY: next-release released released-optimized test-deps bench-programs \
   kernel-programs test-kernel simulator test-all-programs test-all run-test-all \
   unit sim sim-gossip sim-client sim-cluster mutants integration test-programs test \
   scenarios stress test-real soak guest-test dist-test fuzz bench bench-save bench-compare \
-  bench-quick bench-released install-test lint standalone check-all
+  bench-quick bench-released install-test lint standalone check-all types
