@@ -68,6 +68,7 @@ RouteHistory::RouteHistory(const RouteMemory& memory, Instant now)
       versions_(memory.versions),
       version_seen_at_(now),
       halved_at_(now),
+      looped_at_(now),
       has_served_(memory.usual.good.requests > 0) {
   route_.usual = memory.usual;
   for (const auto& [key, usual] : memory.paths) {
@@ -120,6 +121,7 @@ void RouteHistory::note(const usage::RouteSample& sample, Instant now) {
          .broken = sampled.traffic.broken});
   }
   route_.add(counted, all, now);
+  if (counted.looped > 0) looped_at_ = now;
   for (const auto& [address, traffic] : sample.instances) {
     const auto hung = all.hurt(Symptom::abandoned) > 0 ? traffic.abandoned : 0;
     RequestTally tally{.requests =
@@ -226,6 +228,10 @@ bool RouteHistory::has_ended(const RouteFault& fault, const Facts& facts, Instan
       now - std::max(version_seen_at_, asked_at) >= kUnaskedAfterRelease)
     return true;
   if (track == nullptr) return false;
+  // On a busy machine the redirects of a circle are too slow to be seen as one. So more redirects are no
+  // recovery, unless it lasts.
+  if (fault.symptom == Symptom::looped && route_.tally().served == 0 && now - looped_at_ < kRouteRemembered)
+    return false;
   auto window = track->tally();
   const auto traffic = track->traffic();
   if (!fault.path.empty() && is_always_bad(fault.symptom) && window.hurt(Symptom::not_found) == 0)

@@ -69,7 +69,7 @@ class RouteHistory {
   std::map<std::string, TrafficTrack> instances_;
   std::vector<RouteFault> faults_;
   RouteVersions versions_;
-  Instant version_seen_at_, halved_at_;
+  Instant version_seen_at_, halved_at_, looped_at_;
   bool has_news_ = false, has_served_ = false, awaits_answer_ = false, just_released_ = false;
 };
 
