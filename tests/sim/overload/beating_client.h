@@ -8,6 +8,7 @@
 
 #include "core/client/contact.h"
 #include "core/client/server_choice.h"
+#include "core/model/settings/cluster_level.h"
 #include "tests/sim/server/node.h"
 
 namespace sim {
@@ -20,7 +21,9 @@ class BeatingClient {
     node_.secret_id = "dddddddd-0000-4000-8000-000000000" + std::to_string(100 + number);
     node_.name = "beating-" + std::to_string(number);
     node_.datacenter = "apart";  // no job runs there
-    node_.attributes = core::model::StringMap({{"kernel.name", "linux"}, {"unique.hostname", node_.name}});
+    node_.attributes = core::model::StringMap({{"kernel.name", "linux"},
+                                               {"unique.hostname", node_.name},
+                                               {core::model::kLevelAttribute, to_string(core::kOwnLevel)}});
     node_.status = core::model::NodeStatus::ready;
     wake();
   }

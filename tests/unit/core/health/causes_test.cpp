@@ -132,22 +132,19 @@ TEST_CASE("a worker that exits with 0 after its work has not crashed", "[health]
   CHECK(is_problem(held_back));
 }
 
-TEST_CASE("a refused login has its own cause, once all servers know it", "[health]") {
-  const auto level = GENERATE(kLevel5, kLevel6);
-  Shop shop(
-      [](Job& job) {
-        job.meta["compose_project"] = "shop";
-        job.groups[0].tasks[0].driver = "docker";
-        job.groups[0].tasks[0].config["image"] = {R"("ghcr.io/ann/shop:1")"};
-      },
-      level);
+TEST_CASE("a refused login has its own cause", "[health]") {
+  Shop shop([](Job& job) {
+    job.meta["compose_project"] = "shop";
+    job.groups[0].tasks[0].driver = "docker";
+    job.groups[0].tasks[0].config["image"] = {R"("ghcr.io/ann/shop:1")"};
+  });
   TaskState task;
   task.failed = true;
   task.events = {
       {"Driver Failure", kReleased, "401", {{"driver_error", "401"}, {kLoginRefusedDetail, "true"}}}};
   shop.run(task, 0, ClientStatus::failed);
   const auto problem = shop.verdict().problem.value();
-  CHECK(problem.cause == (level == kLevel6 ? CauseKind::login_refused : CauseKind::start_failed));
+  CHECK(problem.cause == CauseKind::login_refused);
   CHECK_THAT(problem.remedy, Contains("`nomad registry login ghcr.io`"));
 }
 

@@ -92,11 +92,3 @@ TEST_CASE("verdicts that change together are one entry, which is proposed again 
   CHECK(w.run(1min) == 1);
   CHECK(stored_health(w.state, {"default", {"job49"}})->health == Health::down);
 }
-
-TEST_CASE("no verdict is stored while a server of the last release may be there", "[leader][health]") {
-  Tracked w;
-  w.report(w.add_job("web", 1), 0, false);
-  CHECK(w.run(1min) == 0);
-  w.store(level_record(kLevel3));
-  CHECK(w.run(10s) == 1);
-}

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/limits/lost_machines.h"
 #include "core/sched/reconcile/reconcile.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
@@ -368,6 +369,7 @@ TEST_CASE("what is lost before a promotion comes back as it was, and a lost cana
   }
   SECTION("all of them") {
     for (const auto& alloc : live) r.set_node(alloc->node_id, NodeStatus::down);
+    r.pass(limits::kRebootAwaited);  // until then, what is not replaced waits for its node
     r.run(*job, trigger::kNodeUpdate);
     CHECK(r.live(*job).empty());
     for (const auto& alloc : live) r.set_node(alloc->node_id, NodeStatus::ready);

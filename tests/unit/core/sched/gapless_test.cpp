@@ -25,11 +25,9 @@ JobBuilder with_artifact(const std::string& file, std::int64_t canaries = 0) {
 }
 
 struct Deployed : test::SmallCluster {
-  explicit Deployed(const JobBuilder& first, const char* node_level = "3") {
-    state().apply({{Index{1}, RecordChanged{std::make_shared<const Record>(level_record(kLevel3))}}});
+  explicit Deployed(const JobBuilder& first) {
     for (const std::uint64_t n : {1U, 2U})
       add(NodeBuilder(n)
-              .attribute(kLevelAttribute, node_level)
               .attribute(std::string(kClusterNetworkAttribute), "true")
               .attribute("network.modes", "bridge")
               .driver("docker"));
@@ -124,10 +122,9 @@ TEST_CASE("an image is fetched first if only a variable in its name has changed"
       task.driver = "docker";
     });
   };
-  const std::string level = GENERATE("3", "4");
-  Deployed w(version("1"), level.c_str());
+  Deployed w(version("1"));
   w.run(*w.add(version("typo")));
-  CHECK(w.old_runs() == (level == "4"));
+  CHECK(w.old_runs());
 }
 
 TEST_CASE("a Compose service is stopped only when its node has found the ports free", "[sched][prefetch]") {
@@ -139,12 +136,11 @@ TEST_CASE("a Compose service is stopped only when its node has found the ports f
       j.groups[0].networks[0].reserved_ports[0].host_ip = "0.0.0.0";
     });
   };
-  const std::string level = GENERATE("5", "6"), error = GENERATE("", "port :81 is taken on this node");
-  Deployed w(version(80), level.c_str());
+  const std::string error = GENERATE("", "port :81 is taken on this node");
+  Deployed w(version(80));
   w.job = w.add(version(81));
   w.run(*w.job);
-  REQUIRE(w.old_runs() == (level == "6"));
-  if (level == "5") return;
+  REQUIRE(w.old_runs());
   w.fetched(error);
   CHECK(w.old_runs() == !error.empty());
 }
@@ -155,16 +151,16 @@ TEST_CASE("a dry run shows the replacement that follows a prefetch", "[sched][pr
   CHECK(w.decide(*w.add(with_artifact("2"))).plan.placements.size() == 1);
 }
 
-TEST_CASE("a node of the last release is not asked to fetch", "[sched][prefetch]") {
-  Deployed w(with_artifact("1"), "2");
-  w.run(*w.add(with_artifact("2")));
-  CHECK(!w.old_runs());
-}
-
 TEST_CASE("a version that is registered as stable has no canaries", "[sched][deployment]") {
-  Deployed w(with_artifact("1", 1), "2");
+  const auto version = [](const char* number) {
+    return with_artifact("", 1).with([number](Job& j) {
+      j.groups[0].tasks[0].artifacts.clear();
+      j.groups[0].tasks[0].env["V"] = number;
+    });
+  };
+  Deployed w(version("1"));
   const bool stable = GENERATE(false, true);
-  const auto plan = w.run(*w.add(with_artifact("2", 1).with([&](Job& j) { j.stable = stable; }))).plan;
+  const auto plan = w.run(*w.add(version("2").with([&](Job& j) { j.stable = stable; }))).plan;
   CHECK(plan.deployment->groups.at("web").desired_canaries == (stable ? 0 : 1));
   CHECK(w.old_runs() == !stable);
 }

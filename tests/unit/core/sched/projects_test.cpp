@@ -30,8 +30,7 @@ test::NodeBuilder machine_of_size(std::uint64_t n, std::int64_t size) {
   return test::NodeBuilder(n)
       .resources(size, size)
       .attribute("plugins.host_volume.mkdir.version", "1")
-      .attribute("network.modes", "bridge")
-      .attribute(kLevelAttribute, "5");
+      .attribute("network.modes", "bridge");
 }
 
 }  // namespace
@@ -199,7 +198,10 @@ TEST_CASE("the allocation of compose run is not replaced, but that of a schedule
   world.run(*job);
   const auto first = world.live(*job).at(0);
   world.set_client(first->id, GENERATE(ClientStatus::pending, ClientStatus::running));
-  SECTION("its node is lost") { world.set_node(first->node_id, NodeStatus::down); }
+  SECTION("its node is lost") {
+    world.set_node(first->node_id, NodeStatus::down);
+    world.pass(limits::kRebootAwaited);  // until then, what is not replaced waits for its node
+  }
   SECTION("its node is drained") { world.mark_migrate(first->id); }
   for (int pass = 0; pass < 2; ++pass) {
     world.run(*job, trigger::kNodeUpdate);

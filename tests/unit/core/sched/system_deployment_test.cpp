@@ -3,6 +3,7 @@
 // known yet; `n`: the newest, healthy.
 #include <catch2/catch.hpp>
 
+#include "core/base/limits/lost_machines.h"
 #include "core/leader/deployments.h"
 #include "core/sched/reconcile/reconcile.h"
 #include "tests/support/printers.h"
@@ -179,6 +180,7 @@ TEST_CASE("while a system job's deployment stands still, a node that comes back 
   for (const auto& alloc : f.live(*job))
     if (!sched::is_current(*alloc, *job)) gone = alloc->node_id;
   f.set_node(gone, NodeStatus::down);
+  f.pass(limits::kRebootAwaited);  // until then, what is not replaced waits for its node
   f.run(*job, trigger::kNodeUpdate);
   CHECK(f.running(*job) == "1o 0s 1n");
   f.set_node(gone, NodeStatus::ready);

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "core/base/limits/lost_machines.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 
@@ -272,6 +273,7 @@ TEST_CASE("a system job with distinct_property runs on one node of each value", 
   CHECK(world.deployment(*job)->status == DeploymentStatus::successful);
 
   world.set_node(first, NodeStatus::down);
+  world.pass(limits::kRebootAwaited);  // until then, what is not replaced waits for its node
   world.run(*job, trigger::kNodeUpdate);
   CHECK(nodes(world, *job) == numbered({update ? 1U : 2U, 3}));
 }

@@ -15,12 +15,13 @@ namespace {
 
 const ServerId kOldLeader{"b"};
 
-ServerLevels under_leader_of(std::optional<FeatureLevel> level) {
+ServerLevels under_leader_of(FeatureLevel level) {
   raft::Configuration servers;
   for (const std::string id : {"a", "b"})
     servers.put({.id = ServerId{id}, .address = id + ":4647", .voter = true});
   ServerLevels levels(ServerId{"a"}, servers);
-  if (level) levels.add({kOldLeader, "old.global", *level});
+  levels.set_in_force(kLevel1);
+  levels.add({kOldLeader, "old.global", level});
   return levels;
 }
 
@@ -68,11 +69,6 @@ TEST_CASE("each level has the commands that its release had", "[server][level]")
   CHECK(known_at(kLevel3) == 39);
   CHECK(known_at(kLevel4) == 67);
   CHECK(known_at(kLevel5) == 74);
-}
-
-TEST_CASE("a command waits for the leader to announce its level", "[server][level]") {
-  CHECK(under_leader_of(std::nullopt).check_forwarded(queue_of(1), kOldLeader).error().code ==
-        Errc::no_leader);
 }
 
 TEST_CASE("a node's report is forwarded to any leader", "[server][level]") {

@@ -23,6 +23,7 @@ ServerLevels with_third(FeatureLevel level) {
   ServerLevels levels(ServerId{"a"}, three());
   levels.add({ServerId{"b"}, "two.global", kOwnLevel});
   levels.add({ServerId{"c"}, "three.global", level});
+  levels.set_in_force(kLevel1);
   return levels;
 }
 
@@ -32,8 +33,6 @@ model::Event registration(const std::string& type) {
   return event;
 }
 
-const model::RecordsChanged kOfLevel3{{}, {model::level_record(kLevel3)}, {}};
-
 }  // namespace
 
 TEST_CASE("an event that a server cannot apply is refused with its name, voter or not", "[server][level]") {
@@ -42,15 +41,12 @@ TEST_CASE("an event that a server cannot apply is refused with its name, voter o
   CHECK(levels.check(model::VariableSet{}).error().detail ==
         "VariableSet needs release 0.2 on all servers, and server three.global (c:4647) runs release 0.1: "
         "upgrade or remove it first");
-  CHECK(levels.check(registration("service")).error().detail.starts_with("a deployment needs release 0.2"));
-  CHECK(with_third(kLevel2).check(registration("service")).ok());
-  CHECK_FALSE(with_third(kLevel2).check(kOfLevel3).ok());
+  CHECK(with_third(kLevel2).check(model::VariableSet{}).ok());
 }
 
 TEST_CASE("the level is raised once the last server has it, or is gone", "[server][level]") {
-  const auto earlier = GENERATE(kLevel2, kLevel3);
-  auto levels = with_third(earlier);
-  levels.set_in_force(earlier);
+  auto levels = with_third(kOldestLevel);
+  levels.set_in_force(kOldestLevel);
   CHECK_FALSE(levels.raise());
   SECTION("upgraded") { levels.add({ServerId{"c"}, "three.global", kOwnLevel}); }
   SECTION("removed") {
@@ -59,7 +55,6 @@ TEST_CASE("the level is raised once the last server has it, or is gone", "[serve
     levels.use(two);
   }
   CHECK(levels.raise() == kOwnLevel);
-  CHECK(levels.check(kOfLevel3).ok());
   levels.set_in_force(kOwnLevel);
   CHECK_FALSE(levels.raise());
 }
@@ -68,25 +63,24 @@ TEST_CASE("a server that was not reached holds the level back, but does not lowe
   ServerLevels levels(ServerId{"a"}, three());
   levels.add({ServerId{"b"}, "two.global", kOwnLevel});
   CHECK_FALSE(levels.raise());
-  CHECK(levels.check(model::VariableSet{}).ok());
-  CHECK_THAT(levels.check(kOfLevel3).error().detail,
-             Catch::Contains("server c:4647 has not announced its release"));
   levels.set_in_force(kLevel3);
-  CHECK(levels.check(kOfLevel3).ok());
+  CHECK(levels.raise() == kOldestLevel);
+  levels.set_in_force(kOwnLevel);
+  CHECK(levels.common() == kOwnLevel);
 }
 
-TEST_CASE("no server below the level in force is admitted", "[server][level]") {
-  CHECK(server::check_admission(kLevel2, "d:4647", FeatureLevel{}).ok());
-  CHECK(server::check_admission(kLevel3, "d:4647", kLevel3).ok());
-  CHECK_FALSE(server::check_admission(kLevel3, "d:4647", FeatureLevel{}).ok());
-  CHECK_FALSE(server::check_admission(kLevel4, "d:4647", kLevel3).ok());
+TEST_CASE("no server below the level in force, or before the last release, is admitted", "[server][level]") {
+  CHECK(server::check_admission(kOldestLevel, "d:4647", kOldestLevel).ok());
+  CHECK_FALSE(server::check_admission(kOwnLevel, "d:4647", kOldestLevel).ok());
+  CHECK_THAT(server::check_admission(kLevel5, "d:4647", kLevel5).error().detail,
+             Catch::Contains("upgrade through 0.6"));
 }
 
 TEST_CASE("a ceiling holds the level back, and what needs a higher one", "[server][level]") {
   auto levels = with_third(kOwnLevel);
-  levels.set_ceiling(kLevel2);
+  levels.set_ceiling(kLevel1);
   CHECK_FALSE(levels.raise());
-  CHECK(levels.check(kOfLevel3).error().detail.ends_with("when the upgrade has ended"));
+  CHECK(levels.check(model::VariableSet{}).error().detail.ends_with("when the upgrade has ended"));
   levels.set_ceiling(std::nullopt);
   CHECK(levels.raise() == kOwnLevel);
 }

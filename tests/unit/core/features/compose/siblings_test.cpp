@@ -40,7 +40,7 @@ struct Quorum : test::SmallCluster {
   JobPtr job;
 
   explicit Quorum(const JobEdit& edit = {}) {
-    add(test::NodeBuilder(1).attribute(kLevelAttribute, "5").with([](Node& node) {
+    add(test::NodeBuilder(1).with([](Node& node) {
       for (const char* name : {"data_a", "data_b", "data_c"}) node.host_volumes[name].name = name;
     }));
     job = add(three_members("etcd:1", edit));

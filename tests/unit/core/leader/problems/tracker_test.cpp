@@ -87,16 +87,6 @@ TEST_CASE("a node that is down is written once, outlasts a new leader, and ends 
   CHECK(w.stored().empty());
 }
 
-TEST_CASE("problems are known, but not stored, while a server of the last release may be there",
-          "[problems]") {
-  Listed w(kLevel3);
-  w.put(node_c1(NodeStatus::down));
-  CHECK(w.run(5s) == 0);
-  CHECK(w.tracker.take_changed() == std::set<std::string>{"node/c1/node_down"});
-  w.apply(RecordChanged{server::stored_record(level_record(kLevel4))});
-  CHECK(w.run(5s) == 1);
-}
-
 TEST_CASE("a node flaps after its third absence, until it has been steady", "[problems]") {
   Listed w;
   w.put(node_c1(NodeStatus::ready));

@@ -81,14 +81,6 @@ TEST_CASE("a job needs the level of the newest thing that it uses", "[model][lev
     task.vault = {R"({"Role":"a"})"};
     feature = "Vault";
   }
-  SECTION("a type") {
-    job.type = "sysbatch";
-    feature = "type \"sysbatch\"";
-  }
-  SECTION("a network mode") {
-    job.groups[0].networks.emplace_back().mode = "bridge";
-    feature = "network mode \"bridge\"";
-  }
   for (const auto& needed : {of_registration(job), needed_level(job, job.groups[0])}) {
     CHECK(needed.level == kLevel2);
     CHECK(needed.feature == feature);
@@ -112,10 +104,9 @@ TEST_CASE("a node needs only the level of the group that it runs", "[model][leve
   CHECK(needed_level(job, job.groups[1]).level == kLevel2);
 }
 
-TEST_CASE("events need their own level and that of their records", "[model][level]") {
+TEST_CASE("events need their own level", "[model][level]") {
   CHECK(needed_level(EvalsUpdated{}).level == kLevel1);
   CHECK(needed_level(VariableSet{}).level == kLevel2);
-  CHECK(needed_level(RecordsChanged{{}, {level_record(kLevel3)}, {}}).level == kLevel3);
 }
 
 // If this fails, a member was added to an event or a job without the mark of its level: see needed_level.h.

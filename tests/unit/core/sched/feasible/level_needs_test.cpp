@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include <catch2/catch.hpp>
 
+#include "core/model/settings/cluster_level.h"
 #include "tests/support/printers.h"
 #include "tests/unit/core/sched/small_cluster.h"
 
@@ -11,7 +12,7 @@ using test::NodeBuilder;
 
 TEST_CASE("a job is not placed on a client whose release would ignore a part of it", "[sched][level]") {
   test::SmallCluster world;
-  world.add(NodeBuilder(1).attribute("nomad.version", "0.1.2"));
+  world.add(NodeBuilder(1).attribute(kLevelAttribute, "1"));
   auto job = JobBuilder("web").type("batch").group("api", 1).task("server");
   const auto refusals = [&] {
     const auto failed = world.run(*world.add(job)).eval.failed_groups;
@@ -25,13 +26,9 @@ TEST_CASE("a job is not placed on a client whose release would ignore a part of 
     job.with([](Job& spec) { spec.groups[0].tasks[0].templates.emplace_back(); });
     CHECK(refusals() == "client older than release 0.2 (needed for Templates)");
   }
-  SECTION("a deployment, which needs reports of health") {
-    job.type("service");
-    CHECK(refusals() == "client older than release 0.2 (needed for a deployment)");
-  }
-  SECTION("a client of release 0.2 takes it") {
-    world.add(NodeBuilder(2).attribute("nomad.version", "1.10.0"));
-    job.type("service");
+  SECTION("a later client takes it") {
+    world.add(NodeBuilder(2));
+    job.with([](Job& spec) { spec.groups[0].tasks[0].templates.emplace_back(); });
     CHECK(refusals().empty());
   }
 }

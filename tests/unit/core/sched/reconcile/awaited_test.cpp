@@ -210,9 +210,7 @@ struct Project : Order {
   Project() {
     for (std::uint64_t n = 1; n <= 3; ++n) add_current(n);
   }
-  void add_current(std::uint64_t n) {
-    add(test::NodeBuilder(n).attribute(kLevelAttribute, to_string(kLevel4)));
-  }
+  void add_current(std::uint64_t n) { add(test::NodeBuilder(n)); }
 };
 
 // The group "web" waits for "db", which may complete.

@@ -46,14 +46,19 @@ struct Server {
 };
 
 Greeting fresh(const std::string& id, std::uint64_t expect = 3) {
-  return {.id = ServerId{id}, .address = address_of(id), .expect = expect, .cluster_id = ""};
+  return {.id = ServerId{id},
+          .address = address_of(id),
+          .expect = expect,
+          .cluster_id = "",
+          .level = core::kOwnLevel};
 }
 Greeting member(const std::string& id, bool knows_us = false) {
   return {.id = ServerId{id},
           .address = address_of(id),
           .founded = true,
           .knows_you = knows_us,
-          .cluster_id = "c"};
+          .cluster_id = "c",
+          .level = core::kOwnLevel};
 }
 
 template <class Move>
@@ -209,6 +214,17 @@ TEST_CASE("servers of another cluster are refused, unless either knows the other
   CHECK(judge(member("c", true)).ok());
   CHECK(judge(member("b")).ok());
   CHECK(judge(fresh("c")).ok());
+}
+
+TEST_CASE("a server before the last release is refused, with the way to upgrade", "[server][forming]") {
+  Server a("a");
+  auto greeting = fresh("b");
+  greeting.level = core::kOldestLevel;
+  CHECK(Forming::judge(greeting, "there", a.known()).ok());
+  greeting.level = GENERATE(core::FeatureLevel{}, core::kLevel5);
+  CHECK(Forming::judge(greeting, "there", a.known()).error().detail ==
+        "the server at there runs a release before 0.6, which cannot work with 0.7: upgrade through 0.6, or "
+        "stop all agents and start the new program");
 }
 
 TEST_CASE("without a leader it is said how many voters are missing", "[server][forming]") {

@@ -72,9 +72,6 @@ TEST_CASE("no restore turns production into a trial", "[takeover]") {
   TakeoverState replaced, restored;
   model::SnapshotRestored trial;
   trial.trial = true;
-  replaced.add_record(model::level_record(kLevel4));
-  CHECK_FALSE(check_takeover(replaced, restored, trial).ok());
-  replaced.add_record(model::level_record(kLevel5));
   CHECK(check_takeover(replaced, restored, trial).ok());
   replaced.add_record(cluster_record(kRecoveryRecord, "{}"));
   CHECK_FALSE(check_takeover(replaced, restored, trial).ok());

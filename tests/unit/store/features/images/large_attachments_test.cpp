@@ -45,8 +45,6 @@ struct LargeScene : test::Fed {
     TRY(const auto prepared,
         prepare(RegisterJob{.job = settled.job, .job_modify_index = {}, .attachments = settled.added},
                 setting));
-    CHECK(needed_level(std::get<Write>(prepared).event).level == kLevel5);
-    CHECK(needed_level(settled.job, settled.job.groups[0]).level == kLevel5);
     done(std::get<Write>(prepared).event);
     return ok_status();
   }

@@ -8,6 +8,7 @@
 #include "core/model/node/instance.h"
 #include "core/model/settings/cluster_level.h"
 #include "core/server/nodes/identity.h"
+#include "core/server/rpc/rpc_rights.h"
 #include "tests/support/builders.h"
 #include "tests/unit/store/state/feed.h"
 
@@ -64,9 +65,7 @@ struct Enrolling : test::Fed {
 
   static RegisterNode registration(std::uint64_t n, const std::string& key, const std::string& instance = "a",
                                    Holder holder = Holder::unasked) {
-    auto node = test::NodeBuilder(n).build();
-    node.attributes =
-        model::StringMap(std::map<std::string, std::string>{{model::kInstanceAttribute, instance}});
+    auto node = test::NodeBuilder(n).attribute(model::kInstanceAttribute, instance).build();
     node.http_addr = "10.0.0.1:4646";
     node.secret_id = "hush";
     return {node, false, {{key}, holder}};
@@ -171,10 +170,22 @@ TEST_CASE("a certificate makes one node, also with two registrations in flight",
   CHECK_THAT(c.run(elsewhere), Contains("a ticket of its own"));
   elsewhere = c.registration(2, "k1");
   elsewhere.node.attributes =
-      model::StringMap(std::map<std::string, std::string>{{"unique.network.ip-address", "10.0.0.2"}});
+      test::NodeBuilder(2).attribute("unique.network.ip-address", "10.0.0.2").build().attributes;
   CHECK_THAT(c.run(elsewhere), Contains("a ticket of its own"));
   CHECK(c.run(c.registration(2, "k1")) == "");  // its data directory was wiped
   CHECK_THAT(c.run(c.heartbeat(1, "k1")), Contains("belongs to node"));
+}
+
+TEST_CASE("a client before the last release is refused, also if old data has its node", "[server][level]") {
+  Enrolling c;
+  auto old = c.registration(1, "");
+  old.node.attributes = test::NodeBuilder(1).attribute(model::kLevelAttribute, "5").build().attributes;
+  CHECK_THAT(c.run(old), Contains("client node-1 runs a release before 0.6"));
+  REQUIRE(c.finish(Prepared(Write{model::NodeRegistered{old.node, {}}, {}})) == "");
+  CHECK_THAT(c.run(c.heartbeat(1, "")), Contains("upgrade through 0.6"));
+  CHECK_FALSE(check_node(c.view(), c.node_id(1), "hush").ok());
+  REQUIRE(c.run(c.registration(1, "")) == "");
+  CHECK(c.run(c.heartbeat(1, "")) == "");
 }
 
 TEST_CASE("a node takes another certificate only when its own has ended", "[server][members]") {

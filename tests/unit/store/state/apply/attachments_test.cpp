@@ -44,8 +44,7 @@ struct AttachmentScene : test::Fed {
 
   AttachmentScene() {
     done(RecordsChanged{.only_if = {}, .records = {level_record(kLevel4)}, .removed = {}});
-    for (std::uint64_t n = 1; n <= 2; ++n)
-      done(NodeRegistered{test::NodeBuilder(n).attribute(kLevelAttribute, "4").build(), {}});
+    for (std::uint64_t n = 1; n <= 2; ++n) done(NodeRegistered{test::NodeBuilder(n).build(), {}});
   }
   template <class Command>
   Status submit(Command command) {
