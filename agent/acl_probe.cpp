@@ -68,7 +68,7 @@ void AclProbe::remember(bool enforced) {
 
 void AclProbe::release_waiting() {
   timeout_.disarm();
-  for (const auto& done : std::exchange(waiting_, {})) done(core::Unit{});
+  for (auto& done : std::exchange(waiting_, {})) done(core::Unit{});
 }
 
 }  // namespace agent

@@ -256,10 +256,11 @@ core::Status Agent::reload_certificates(const config::Config& fresh) {
 }
 
 void Agent::leave(net::uv::Done<core::Unit> done) {
-  const auto server_leaves = [this, done = std::move(done)](const core::Result<core::Unit>& client_left) {
-    if (!server_) return done(client_left);
-    server_->leave([done, client_left] { done(client_left); });
-  };
+  const auto server_leaves =
+      [this, done = net::uv::SharedDone(std::move(done))](const core::Result<core::Unit>& client_left) {
+        if (!server_) return done(client_left);
+        server_->leave([done, client_left] { done(client_left); });
+      };
   if (client_)
     client_->announce_stop([this, server_leaves] { client_->leave(server_leaves); });
   else

@@ -39,7 +39,7 @@ void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
       ports.push_back({member.name, to_string(member.endpoint)});
     });
   find_closed_ports(loop_, ports,
-                    lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) {
+                    lifetime_.guard([this, done = std::move(done)](std::vector<std::string> closed) mutable {
                       std::vector<std::string> duplicates;
                       if (server_ && server_->leads())
                         duplicates = core::server::recent_duplicates(*server_->state(), loop_.wall());
@@ -52,8 +52,7 @@ void Agent::diagnose(net::uv::Done<core::server::AgentFacts> done) {
                         facts.time = {now};
                         return core::Result<core::server::AgentFacts>(std::move(facts));
                       };
-                      if (const auto submitted = streams_->worker.submit(gather, done); !submitted.ok())
-                        done(submitted.error());
+                      streams_->worker.submit_or_refuse(gather, std::move(done));
                     }));
 }
 

@@ -93,17 +93,19 @@ core::server::AgentFacts machine_facts() {
 }
 
 void find_closed_ports(net::uv::Loop& loop, const std::vector<ServerPort>& ports,
-                       std::function<void(std::vector<std::string>)> done) {
+                       std::move_only_function<void(std::vector<std::string>)> done) {
   struct Round {
     std::vector<net::uv::Dial> dials;
     std::vector<std::string> closed;
     std::size_t open_dials = 1;
+    std::move_only_function<void(std::vector<std::string>)> done;
   };
   const auto round = std::make_shared<Round>();  // kept by its own dials until the last has ended
-  const auto one_less = [round, done = std::move(done)] {
+  round->done = std::move(done);
+  const auto one_less = [round] {
     if (--round->open_dials > 0) return;
     std::ranges::sort(round->closed);
-    done(round->closed);
+    round->done(round->closed);
   };
   for (const auto& port : ports) {
     const auto address = core::parse_host_port(port.address, 0);

@@ -22,6 +22,6 @@ struct ServerPort {
 };
 // Connects to all ports at once, and answers with a text for each port that refuses the connection.
 void find_closed_ports(net::uv::Loop& loop, const std::vector<ServerPort>& ports,
-                       std::function<void(std::vector<std::string>)> done);
+                       std::move_only_function<void(std::vector<std::string>)> done);
 
 }  // namespace agent

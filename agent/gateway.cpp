@@ -19,7 +19,7 @@ struct InNamespace {
 void Gateway::namespace_of(core::server::ObjectKind object, const std::string& id,
                            net::uv::Done<std::string> done) {
   query({get_request(object, id)},
-        [done = std::move(done)](const core::Result<core::server::QueryAnswer>& found) {
+        [done = std::move(done)](const core::Result<core::server::QueryAnswer>& found) mutable {
           if (!found.ok()) return done(found.error());
           if (!found->json) return done(std::string());
           const auto read = core::from_json<InNamespace>(*found->json, {.bytes = found->json->size()});

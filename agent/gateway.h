@@ -84,17 +84,16 @@ class Gateway {
   virtual core::Status check_level(const core::model::Job&) const { return core::ok_status(); }
   // See core::model::settle_attachments(). Only a server can.
   virtual void settle_attachments(core::model::Job, const core::model::AttachmentContents&,
-                                  bool /*may_compare*/,
-                                  const net::uv::Done<core::model::JobWithAttachments>& done) {
+                                  bool /*may_compare*/, net::uv::Done<core::model::JobWithAttachments> done) {
     done(core::Error{core::Errc::unsupported, "this agent cannot store attachments"});
   }
   // Encrypts and writes an internal variable. Only a server can.
   virtual void store_secret(const core::model::VariableKey&, const core::Bytes&,
-                            const net::uv::Done<core::Unit>& done) {
+                            net::uv::Done<core::Unit> done) {
     done(core::Error{core::Errc::unsupported, "this agent cannot store secrets"});
   }
   // The state with all writes that were acknowledged before the call. Only a server has it.
-  virtual void current_state(const net::uv::Done<std::shared_ptr<const core::model::StateView>>& done) {
+  virtual void current_state(net::uv::Done<std::shared_ptr<const core::model::StateView>> done) {
     done(core::Error{core::Errc::unsupported, "this agent is not a server"});
   }
   // The namespace of an allocation or evaluation; empty if it does not exist.

@@ -59,7 +59,7 @@ struct FrameQuestion::State {
 
   // `done` may destroy us.
   void finish(core::Result<Bytes> result) {
-    const auto tell = std::exchange(done, {});
+    auto tell = std::exchange(done, {});
     if (tell) tell(std::move(result));
   }
   void on_connected(core::Result<uv::Stream> connected) {

@@ -68,7 +68,7 @@ void GossipSocket::question(const core::gossip::Endpoint& endpoint, ByteView byt
   const auto to = address_of(endpoint);
   const FrameQuestion::Options options{.timeout = timeout, .answer_bytes_max = kExchangeBytesMax};
   questions_.try_emplace(number, loop_, to, gate_.seal(bytes), options,
-                         [this, number, to, done = std::move(done)](Result<core::Bytes> sealed) {
+                         [this, number, to, done = std::move(done)](Result<core::Bytes> sealed) mutable {
                            const auto question = questions_.extract(number);
                            if (!sealed.ok()) return done(std::move(sealed));
                            done(gate_.open(*sealed, to.ip, loop_.now()));
@@ -77,7 +77,7 @@ void GossipSocket::question(const core::gossip::Endpoint& endpoint, ByteView byt
 
 void GossipSocket::ask(const core::gossip::Exchange& exchange, uv::Done<Exchanged> done) {
   question(exchange.to, encode(exchange.question), exchange.timeout,
-           [this, ip = exchange.to.ip, done = std::move(done)](const Result<core::Bytes>& bytes) {
+           [this, ip = exchange.to.ip, done = std::move(done)](const Result<core::Bytes>& bytes) mutable {
              if (!bytes.ok()) return done(bytes.error());
              done(gate_.read_exchange(*bytes, ip, loop_.now()));
            });
@@ -85,7 +85,7 @@ void GossipSocket::ask(const core::gossip::Exchange& exchange, uv::Done<Exchange
 
 void GossipSocket::ask_host(const core::gossip::Endpoint& to, ByteView message, core::Duration timeout,
                             uv::Done<core::Bytes> done) {
-  question(to, marked(message), timeout, [done = std::move(done)](Result<core::Bytes> bytes) {
+  question(to, marked(message), timeout, [done = std::move(done)](Result<core::Bytes> bytes) mutable {
     if (!bytes.ok()) return done(std::move(bytes));
     if (!bytes->starts_with(kHostMark))
       return done(Error{core::Errc::corrupt, "invalid answer to a gossip exchange"});

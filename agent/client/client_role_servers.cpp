@@ -173,13 +173,13 @@ void ClientRole::leave(net::uv::Done<core::Unit> done) {
     LOG(log_, info, "this node is not marked as down, because it runs tasks with stop_on_client_after");
     return done(core::Unit{});
   }
-  const auto left = [this, done = std::move(done)](core::Status status) {
+  auto left = [this, done = std::move(done)](core::Status status) mutable {
     for (const auto& [control_dir, grace] : leased_tasks(*driver_))
       (void)send_lease_note(control_dir, LeaseNote::of(core::client::Lease{boot_time(), grace}));
     done(std::move(status));
   };
   leaving_ = std::make_unique<Leaving>(loop_, *gateway_, *link_, core::NodeId{node_id_},
-                                       driver_->node().secret_id, drain_, left, log_);
+                                       driver_->node().secret_id, drain_, std::move(left), log_);
 }
 
 }  // namespace agent::client

@@ -53,13 +53,14 @@ void Migration::carry_out(DiskCopy::Output& out) {
 }
 
 void Migration::carry_out(core::CallId call, const DiskCopy::Locate&) {
-  const net::uv::Done<DiskCopy::Located> done = steps_.reply_to<DiskCopy::Replied>(call);
+  net::uv::Done<DiskCopy::Located> done = steps_.reply_to<DiskCopy::Replied>(call);
   const cs::FetchAllocs request{.node = node_, .secret_id = secret_, .allocs = {alloc_->id}, .waits = true};
-  link_.pool().request(link_.servers(), cs::FetchAllocs::kMethod, core::to_compact_json(request),
-                       {.timeout = kLocatedWithin, .repeatable = true},
-                       lifetime_.guard([this, done](const core::Result<core::Bytes>& body) {
-                         body.ok() ? done(located(*body)) : done(body.error());
-                       }));
+  link_.pool().request(
+      link_.servers(), cs::FetchAllocs::kMethod, core::to_compact_json(request),
+      {.timeout = kLocatedWithin, .repeatable = true},
+      lifetime_.guard([this, done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
+        body.ok() ? done(located(*body)) : done(body.error());
+      }));
 }
 
 core::Result<core::client::DiskCopy::Located> Migration::located(core::ByteView body) {
@@ -76,7 +77,7 @@ core::Result<core::client::DiskCopy::Located> Migration::located(core::ByteView 
 }
 
 void Migration::carry_out(core::CallId call, const DiskCopy::Ask& ask) {
-  const net::uv::Done<DiskCopy::Asked> done = steps_.reply_to<DiskCopy::Replied>(call);
+  net::uv::Done<DiskCopy::Asked> done = steps_.reply_to<DiskCopy::Replied>(call);
   net::http::Outgoing request;
   request.target = "/v1/client/allocation/" + net::http::percent_encode(previous_.text) + "/snapshot";
   request.headers.set(copy::kPassesHeader, "1");
@@ -84,9 +85,10 @@ void Migration::carry_out(core::CallId call, const DiskCopy::Ask& ask) {
   loop_.defer([old = port_] {});  // it may still be executing its callback
   port_ = std::make_shared<PeerPort>(loop_, link_, peer_, ask.through_servers);
   port_->send(std::move(request),
-              lifetime_.guard([this, done](const core::Result<net::http::Response>& answer) {
-                answer.ok() ? done(asked(*answer)) : done(answer.error());
-              }));
+              lifetime_.guard(
+                  [this, done = std::move(done)](const core::Result<net::http::Response>& answer) mutable {
+                    answer.ok() ? done(asked(*answer)) : done(answer.error());
+                  }));
 }
 
 core::Result<core::client::DiskCopy::Asked> Migration::asked(const net::http::Response& answer) {
@@ -101,12 +103,12 @@ core::Result<core::client::DiskCopy::Asked> Migration::asked(const net::http::Re
 }
 
 void Migration::carry_out(core::CallId call, const DiskCopy::Fetch& fetch) {
-  const net::uv::Done<core::Unit> done = steps_.reply_to<DiskCopy::Replied>(call);
+  net::uv::Done<core::Unit> done = steps_.reply_to<DiskCopy::Replied>(call);
   auto receiver = std::make_shared<copy::TreeReceiver>(copy::Tree{{dir_.path(), ""}, data_roots(*alloc_)},
                                                        peer_.token, is_open_to_users(dir_));
   pass_.emplace(loop_, link_, disk_,
                 copy::TreeCopy::Pass{previous_.text, peer_, fetch.through_servers, true, std::move(receiver)},
-                [done](const core::Result<std::uint64_t>& bytes) {
+                [done = std::move(done)](const core::Result<std::uint64_t>& bytes) mutable {
                   bytes.ok() ? done(core::Unit{}) : done(bytes.error());
                 });
 }

@@ -21,7 +21,7 @@ namespace agent::client {
 
 class Migration {
  public:
-  using Done = std::function<void(const core::Status& brought)>;
+  using Done = std::move_only_function<void(const core::Status& brought)>;
 
   // `link` and `disk` must outlive the object. `dir` is the new allocation's directory, already built. `done`
   // gets DiskCopy::Output::end, and must not destroy this object. `other_agents`: for those that speak https.

@@ -101,20 +101,20 @@ void NodeDriver::change_node(const std::function<bool(core::model::Node&)>& chan
 }
 
 void NodeDriver::change_meta(MetaChanges changes, net::uv::Done<NodeMeta> done) {
-  const auto submitted =
-      disk_.submit([db = db_, configured = options_.meta.configured,
-                    changes = std::move(changes)] { return store_meta(*db, configured, changes); },
-                   lifetime_.guard([this, done](core::Result<NodeMeta> stored) {
-                     if (stored.ok()) {
-                       options_.meta = *stored;
-                       change_node([&](core::model::Node& node) {
-                         node.meta = core::model::StringMap(stored->merged());
-                         return true;
-                       });
-                     }
-                     done(std::move(stored));
-                   }));
-  if (!submitted.ok()) done(submitted.error());
+  disk_.submit_or_refuse(
+      [db = db_, configured = options_.meta.configured, changes = std::move(changes)] {
+        return store_meta(*db, configured, changes);
+      },
+      lifetime_.guard([this, done = std::move(done)](core::Result<NodeMeta> stored) mutable {
+        if (stored.ok()) {
+          options_.meta = *stored;
+          change_node([&](core::model::Node& node) {
+            node.meta = core::model::StringMap(stored->merged());
+            return true;
+          });
+        }
+        done(std::move(stored));
+      }));
 }
 
 // Steps never nest: an input that arrives during a step is queued.
@@ -413,10 +413,7 @@ void NodeDriver::told_by_task(cc::Input input) {
             return {};
         },
         input);
-    if (auto ended = tasks_.extract(id)) {
-      auto last = std::make_shared<std::unique_ptr<RunningTask>>(std::move(ended.mapped()));
-      loop_.defer([last] { last->reset(); });
-    }
+    if (auto ended = tasks_.extract(id)) loop_.defer([last = std::move(ended.mapped())] {});
   }
   if (auto* exited = std::get_if<cc::TaskExited>(&input)) return tell_exit(std::move(*exited));
   tell(std::move(input));

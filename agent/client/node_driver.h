@@ -197,10 +197,10 @@ class NodeDriver final : public LocalNode {
   void on(core::client::Prefetch& action) { prefetcher_.begin(action); }
   void on(core::client::MeasureDisk& action);
   void carry_out(AllocSetup::Output& out);
-  void set_up(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done);
-  void write_directories(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done);
-  void migrate(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done);
-  void mount(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done);
+  void set_up(const AllocSetup::Request& request, net::uv::Done<core::Unit> done);
+  void write_directories(const AllocSetup::Request& request, net::uv::Done<core::Unit> done);
+  void migrate(const core::model::AllocPtr& alloc, net::uv::Done<core::Unit> done);
+  void mount(const core::model::AllocPtr& alloc, net::uv::Done<core::Unit> done);
   core::client::TaskEnv base_env(const core::model::AllocPtr& alloc, const std::string& task);
   // For the task's own processes: an isolated one has the variables of its user.
   core::client::TaskEnv process_env(const core::model::AllocPtr& alloc, const std::string& task);

@@ -89,25 +89,24 @@ void NodeDriver::carry_out(AllocSetup::Output& out) {
   for (auto& prepared : out.prepared) tell(std::move(prepared));
 }
 
-void NodeDriver::set_up(const AllocSetup::Request& request, const net::uv::Done<core::Unit>& done) {
+void NodeDriver::set_up(const AllocSetup::Request& request, net::uv::Done<core::Unit> done) {
   switch (request.stage) {
     case AllocSetup::Stage::building:
     case AllocSetup::Stage::inheriting:
     case AllocSetup::Stage::clearing:
-      return write_directories(request, done);
+      return write_directories(request, std::move(done));
     case AllocSetup::Stage::migrating:
-      return migrate(request.alloc, done);
+      return migrate(request.alloc, std::move(done));
     case AllocSetup::Stage::connecting:
-      return networks_.connect(request.alloc, options_.node, options_.region, done);
+      return networks_.connect(request.alloc, options_.node, options_.region, std::move(done));
     case AllocSetup::Stage::mounting:
-      return mount(request.alloc, done);
+      return mount(request.alloc, std::move(done));
     case AllocSetup::Stage::awaiting:
       return done(cc::check_host_volumes(*request.alloc, options_.node));
   }
 }
 
-void NodeDriver::write_directories(const AllocSetup::Request& request,
-                                   const net::uv::Done<core::Unit>& done) {
+void NodeDriver::write_directories(const AllocSetup::Request& request, net::uv::Done<core::Unit> done) {
   std::vector<std::string> tasks;
   Guests guests{.proxy = core::model::is_proxy(*request.alloc)};
   if (const auto* group = cc::group_of(*request.alloc))
@@ -118,7 +117,7 @@ void NodeDriver::write_directories(const AllocSetup::Request& request,
     }
   std::vector<AllocDir> survivors;
   for (const auto& id : request.survivors) survivors.push_back(directory(id));
-  const auto submitted = disk_.submit(
+  disk_.submit_or_refuse(
       [own = directory(request.alloc->id), previous = directory(*request.alloc->previous_allocation), request,
        tasks, guests, survivors]() -> core::Status {
         TRY(request.stage == AllocSetup::Stage::clearing ? own.clear_data(tasks) : own.build(tasks, guests));
@@ -126,50 +125,48 @@ void NodeDriver::write_directories(const AllocSetup::Request& request,
         for (const auto& newer : survivors) TRY(own.take_over(newer, tasks));
         return put_payload(own, *request.alloc);
       },
-      done);
-  if (!submitted.ok()) done(submitted);
+      std::move(done));
 }
 
-void NodeDriver::migrate(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done) {
+void NodeDriver::migrate(const core::model::AllocPtr& alloc, net::uv::Done<core::Unit> done) {
   migrations_[alloc->id] = std::make_unique<Migration>(
       loop_, link_, options_.node, removals_, alloc, directory(alloc->id), other_agents(),
-      [this, alloc, done](const core::Status& copied) {
-        auto over = std::make_shared<decltype(migrations_)::node_type>(migrations_.extract(alloc->id));
-        loop_.defer([over] {});  // the Migration is still executing this callback
+      [this, alloc, done = std::move(done)](const core::Status& copied) mutable {
+        loop_.defer([over = migrations_.extract(alloc->id)] {});  // it is still executing this callback
         if (!cc::falls_back_on_predecessor(client_, *alloc, copied)) return done(copied);
-        const auto submitted = disk_.submit(
+        if (const auto room = disk_.room(); !room.ok()) return done(room);
+        disk_.submit_or_refuse(
             [previous = directory(*alloc->previous_allocation),
              roots = data_roots(*alloc)]() -> core::Result<bool> { return has_data(previous, roots); },
-            lifetime_.guard([this, alloc, done, copied](const core::Result<bool>& any) {
+            lifetime_.guard([this, alloc, done = std::move(done),
+                             copied](const core::Result<bool>& any) mutable {
               any.ok() && !*any ? done(copied)
-                                : write_directories({AllocSetup::Stage::inheriting, alloc}, done);
+                                : write_directories({AllocSetup::Stage::inheriting, alloc}, std::move(done));
             }));
-        if (!submitted.ok()) done(submitted);
       });
 }
 
-void NodeDriver::mount(const core::model::AllocPtr& alloc, const net::uv::Done<core::Unit>& done) {
+void NodeDriver::mount(const core::model::AllocPtr& alloc, net::uv::Done<core::Unit> done) {
   if (options_.volumes == nullptr)
     return done(core::Error{core::Errc::unsupported, "this node cannot mount CSI volumes"});
-  options_.volumes->mount(
-      alloc, lifetime_.guard([this, id = alloc->id, done](const core::Result<MountedVolumes>& mounted) {
-        if (!mounted.ok()) return done(mounted.error());
-        volumes_[id] = *mounted;
-        done(core::Unit{});
-      }));
+  options_.volumes->mount(alloc, lifetime_.guard([this, id = alloc->id, done = std::move(done)](
+                                                     const core::Result<MountedVolumes>& mounted) mutable {
+    if (!mounted.ok()) return done(mounted.error());
+    volumes_[id] = *mounted;
+    done(core::Unit{});
+  }));
 }
 
 void NodeDriver::on(cc::RemoveAlloc& action) {
   copies_.forget(action.alloc.text);
   const auto id = action.alloc;
-  const net::uv::Done<KeptLogs::View> destroy =
+  net::uv::Done<KeptLogs::View> destroy =
       lifetime_.guard([this, id](const core::Result<KeptLogs::View>& logs) {
         if (logs.ok() && *logs) options_.kept_logs->show(*logs);
-        const net::uv::Done<core::Unit> answer = lifetime_.guard([this, id](const core::Status& status) {
+        net::uv::Done<core::Unit> answer = lifetime_.guard([this, id](const core::Status& status) {
           tell(cc::AllocRemoved{.alloc = id, .status = status});
         });
-        const auto submitted = removals_.submit([dir = directory(id)] { return dir.destroy(); }, answer);
-        if (!submitted.ok()) answer(submitted);
+        removals_.submit_or_refuse([dir = directory(id)] { return dir.destroy(); }, std::move(answer));
       });
   const auto alloc = this->alloc(id);
   if (!options_.kept_logs || !alloc) return destroy(KeptLogs::View());
@@ -178,7 +175,7 @@ void NodeDriver::on(cc::RemoveAlloc& action) {
        now = loop_.wall()]() -> core::Result<KeptLogs::View> {
         return kept->change([&](LogArchive& archive) { archive.keep(logs_of(*alloc), dir, now); });
       },
-      destroy);
+      std::move(destroy));
 }
 
 // One whose tasks are still being stopped does not count, because that may take as long as the job likes.

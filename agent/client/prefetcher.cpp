@@ -16,7 +16,7 @@ Prefetcher::ReadJob job_reader(Gateway& servers, const core::model::Node& node) 
       return std::make_shared<const core::model::Job>(std::move(job));
     };
     servers.query({.request = core::server::GetJob{key.id.text}, .ns = key.ns, .sender = sender},
-                  [decode, done = std::move(done)](const auto& answer) { done(decode(answer)); });
+                  [decode, done = std::move(done)](const auto& answer) mutable { done(decode(answer)); });
   };
 }
 

@@ -175,15 +175,15 @@ net::uv::Done<T> TaskHookDriver::reply(CallId call) {
 // ---- tokens --------------------------------------------------------------------------------------
 
 void TaskHookDriver::start(CallId call, const hooks::SignIdentity& request) {
-  link_.sign(
-      {{request.task.alloc, request.task.task, request.name}},
-      [done = reply<hooks::SignedToken>(call)](const core::Result<core::server::SignedIdentities>& answer) {
-        if (!answer.ok()) return done(answer.error());
-        if (answer->identities.size() != 1)
-          return done(hooks::SignedToken{"", "the servers run another release"});
-        const auto& identity = answer->identities.front();
-        done(hooks::SignedToken{identity.token, identity.refused, identity.expires});
-      });
+  link_.sign({{request.task.alloc, request.task.task, request.name}},
+             [done = reply<hooks::SignedToken>(call)](
+                 const core::Result<core::server::SignedIdentities>& answer) mutable {
+               if (!answer.ok()) return done(answer.error());
+               if (answer->identities.size() != 1)
+                 return done(hooks::SignedToken{"", "the servers run another release"});
+               const auto& identity = answer->identities.front();
+               done(hooks::SignedToken{identity.token, identity.refused, identity.expires});
+             });
 }
 
 void TaskHookDriver::start(CallId call, const hooks::DeriveVaultToken& request) {
@@ -227,18 +227,18 @@ void TaskHookDriver::start(CallId call, const hooks::LoadState& request) {
 void TaskHookDriver::start(CallId call, const hooks::NotifyClient& request) {
   ASSERT(!request.inputs.empty());
   for (std::size_t i = 0; i + 1 < request.inputs.size(); ++i) node_->tell(request.inputs[i]);
-  node_->ask(request.inputs.back(), [done = reply<core::Unit>(call)] { done(core::Unit{}); });
+  node_->ask(request.inputs.back(), lifetime_.guard([this, call] { reply<core::Unit>(call)(core::Unit{}); }));
 }
 
 // ---- attachments ---------------------------------------------------------------------------------
 
 void TaskHookDriver::start(CallId call, const hooks::FetchAttachments& request) {
   using Contents = core::model::AttachmentContents;
-  link_.ask(core::server::FetchAttachments{{}, {}, request.task.alloc, request.task.task},
-            std::chrono::minutes(1), [done = reply<Contents>(call)](const core::Result<core::Bytes>& body) {
-              body.ok() ? done(core::from_json<Contents>(*body, {.bytes = body->size()}))
-                        : done(body.error());
-            });
+  link_.ask(
+      core::server::FetchAttachments{{}, {}, request.task.alloc, request.task.task}, std::chrono::minutes(1),
+      [done = reply<Contents>(call)](const core::Result<core::Bytes>& body) mutable {
+        body.ok() ? done(core::from_json<Contents>(*body, {.bytes = body->size()})) : done(body.error());
+      });
 }
 
 void TaskHookDriver::start(CallId call, const hooks::PlaceAttachments& request) {
@@ -302,14 +302,15 @@ void TaskHookDriver::start(CallId call, const hooks::QuerySource& request) {
   consul_->of_task(
       *request.login, lifetime_.guard([this, call, request](const core::Result<std::string>& token) {
         if (!cancels_.contains(call)) return;
-        const auto done = reply<hooks::SourceData>(call);
+        auto done = reply<hooks::SourceData>(call);
         if (!token.ok()) return done(token.error());
-        cancels_[call] =
-            sources_.send(request, node_->node(), *token,
-                          [this, done, token = *token](const core::Result<hooks::SourceData>& data) {
-                            if (!data.ok() && discovery::is_unknown_token(data.error())) consul_->lost(token);
-                            done(data);
-                          });
+        cancels_[call] = sources_.send(request, node_->node(), *token,
+                                       [this, done = std::move(done),
+                                        token = *token](const core::Result<hooks::SourceData>& data) mutable {
+                                         if (!data.ok() && discovery::is_unknown_token(data.error()))
+                                           consul_->lost(token);
+                                         done(data);
+                                       });
       }));
 }
 
@@ -344,30 +345,31 @@ void TaskHookDriver::start(CallId call, const hooks::RenderTemplates& request) {
 }
 
 void TaskHookDriver::start(CallId call, const hooks::RunScript& request) {
-  const auto done = reply<hooks::ScriptExit>(call);
+  auto done = reply<hooks::ScriptExit>(call);
   const auto alloc = node_->alloc(request.task.alloc);
   if (!alloc) return done(core::Error{core::Errc::not_found, "the task is no longer on this node"});
   const auto env = node_->env(alloc, request.task.task);
   InsideCommand command{
       .words = {env.replace(request.script.command)}, .env = {}, .timeout = request.script.timeout};
   for (const auto& argument : request.script.args) command.words.push_back(env.replace(argument));
-  auto run = node_->run_inside(request.task, std::move(command), [this, call, done](const CommandEnd& end) {
+  auto run = node_->run_inside(request.task, std::move(command), [this, call](const CommandEnd& end) {
     loop_.defer(lifetime_.guard([this, call] { scripts_.erase(call); }));  // it is executing this callback
-    done(hooks::ScriptExit{end.exit_code, end.timed_out});
+    reply<hooks::ScriptExit>(call)(hooks::ScriptExit{end.exit_code, end.timed_out});
   });
   if (!run.ok()) return done(run.error());
   scripts_[call] = std::move(*run);
 }
 
 void TaskHookDriver::start(CallId call, const hooks::TakeTurn& request) {
-  servers_.command(core::server::TakeTurn{.node = node_->node().id,
-                                          .secret_id = node_->node().secret_id,
-                                          .alloc = request.alloc,
-                                          .has_one = request.held,
-                                          .over = request.done},
-                   [done = reply<core::Unit>(call)](const core::Result<core::server::Answer>& answer) {
-                     done(answer.ok() ? core::ok_status() : core::Status(answer.error()));
-                   });
+  servers_.command(
+      core::server::TakeTurn{.node = node_->node().id,
+                             .secret_id = node_->node().secret_id,
+                             .alloc = request.alloc,
+                             .has_one = request.held,
+                             .over = request.done},
+      [done = reply<core::Unit>(call)](const core::Result<core::server::Answer>& answer) mutable {
+        done(answer.ok() ? core::ok_status() : core::Status(answer.error()));
+      });
 }
 
 void TaskHookDriver::on_consul(bool present) { machine_.tell(hooks::ConsulDetected{present}); }

@@ -31,8 +31,7 @@ void TaskStart::go_on() {
 
 // The step is still executing this callback, so it is destroyed in the next turn of the loop.
 void TaskStart::step_done(std::optional<SetupFailure> failure) {
-  auto over = std::make_shared<std::unique_ptr<SetupStep>>(std::move(step_));
-  loop_.defer([over] { over->reset(); });
+  loop_.defer([over = std::move(step_)] {});
   if (failure) return fail(std::move(*failure));
   go_on();
 }

@@ -61,11 +61,11 @@ void HttpService::send(net::http::Method method, std::string target, core::Bytes
   if (consul_token) request.headers.set(kConsulTokenHeader, *consul_token);
   const auto server = net::http::route_by_proxy(loop_, options_.where, request, ::getenv);
   if (!server.ok())
-    return loop_.defer(lifetime_.guard(
-        [this, what, done = std::move(done), error = server.error()] { done(judge(what, error)); }));
+    return loop_.defer(lifetime_.guard([this, what, done = std::move(done),
+                                        error = server.error()]() mutable { done(judge(what, error)); }));
   http_.send(*server, std::move(request),
              [this, what = std::move(what), done = std::move(done)](
-                 core::Result<net::http::Response> answer) { done(judge(what, std::move(answer))); });
+                 core::Result<net::http::Response> answer) mutable { done(judge(what, std::move(answer))); });
 }
 
 core::Result<core::Bytes> HttpService::judge(const std::string& what,

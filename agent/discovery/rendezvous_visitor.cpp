@@ -45,7 +45,7 @@ RendezvousVisitor::RendezvousVisitor(net::uv::Loop& loop, HttpService::Options w
 void RendezvousVisitor::visit(net::uv::Done<Addresses> done) {
   ++under_way_;
   service_.put(std::string(kRendezvousPath), core::to_json(own_),
-               lifetime_.guard([this, done = std::move(done)](const core::Result<core::Bytes>& body) {
+               lifetime_.guard([this, done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
                  const auto heard =
                      body.ok() ? decode_rendezvous(*body) : core::Result<RendezvousHeard>(body.error());
                  return_in(heard.ok() ? heard->ttl / 3 : kWithoutAnswer);

@@ -30,7 +30,7 @@ struct Directory::Service {
   bool watched() const { return known && !known->empty(); }
   void answer_waiting() {
     const auto instances = known;
-    for (const auto& done : std::exchange(waiting, {})) done(instances);
+    for (auto& done : std::exchange(waiting, {})) done(instances);
   }
 
   Instances known;  // null until the first answer
@@ -97,7 +97,7 @@ void Directory::heard(const Name& name, const core::Result<QueryAnswer>& answer)
     service.timer.arm(loop_.now() + kRetry);
     return service.answer_waiting();
   }
-  const auto waiting = std::exchange(service.waiting, {});
+  auto waiting = std::exchange(service.waiting, {});
   if (instances.ok()) {
     service.known = *instances;
     // If the index decreases, the state was restored from a snapshot.
@@ -111,7 +111,7 @@ void Directory::heard(const Name& name, const core::Result<QueryAnswer>& answer)
   } else {
     service.timer.arm(loop_.now() + kNoneFor);
   }
-  for (const auto& done : waiting) done(instances);
+  for (auto& done : waiting) done(instances);
 }
 
 void Directory::on_time(const Name& name) {
@@ -119,9 +119,9 @@ void Directory::on_time(const Name& name) {
   if (at->second->watched()) return ask(name, *at->second);
   if (!at->second->known) at->second->known = copy_.find(name);
   if (at->second->watched()) return at->second->answer_waiting();  // its query is still under way
-  const auto waiting = std::exchange(at->second->waiting, {});
+  auto waiting = std::exchange(at->second->waiting, {});
   services_.erase(at);
-  for (const auto& done : waiting)
+  for (auto& done : waiting)
     done(Error{Errc::timeout, "the service lookup timed out: no server has responded yet"});
 }
 

@@ -144,10 +144,10 @@ void DnsRole::answer(ByteView message, const Asker& asker, Reply reply) {
 void DnsRole::look_up(const core::dns::Service& service, const std::string& name,
                       net::uv::Done<Directory::Instances> done) {
   directory_->find(service.ns, name,
-                   lifetime_.guard([this, service, name,
-                                    done = std::move(done)](const core::Result<Directory::Instances>& found) {
+                   lifetime_.guard([this, service, name, done = std::move(done)](
+                                       const core::Result<Directory::Instances>& found) mutable {
                      if ((!found.ok() || (*found)->empty()) && name != service.written)
-                       return look_up(service, service.written, done);
+                       return look_up(service, service.written, std::move(done));
                      done(found);
                    }));
 }

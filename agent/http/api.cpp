@@ -359,7 +359,7 @@ Call Call::signing_in(std::string user) const {
 void Call::submit(core::server::Command command, net::uv::Done<core::server::Answer> done) const {
   gateway().command_from(
       origin(), std::move(command),
-      [written = has_written_, done = std::move(done)](core::Result<core::server::Answer> answer) {
+      [written = has_written_, done = std::move(done)](core::Result<core::server::Answer> answer) mutable {
         if (written && answer.ok()) *written = true;
         done(std::move(answer));
       });

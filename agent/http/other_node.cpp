@@ -41,10 +41,10 @@ struct Reached {
 
 template <class T>
 void look_up(const Call& call, ObjectKind object, const std::string& id,
-             std::function<void(core::Result<std::optional<T>>)> then) {
+             net::uv::Done<std::optional<T>> then) {
   call.gateway().query(
       {.request = get_request(object, id), .ns = "*", .stale = call.request().query.has("stale")},
-      [then = std::move(then)](const core::Result<core::server::QueryAnswer>& answer) {
+      [then = std::move(then)](const core::Result<core::server::QueryAnswer>& answer) mutable {
         if (!answer.ok()) return then(answer.error());
         if (!answer->json) return then(std::optional<T>());
         auto found = core::from_json<T>(*answer->json, {.bytes = answer->json->size()});
@@ -65,7 +65,7 @@ void find_agent_on(const Call& call, const std::string& node, const std::string&
   look_up<Reached>(
       call, ObjectKind::node, node,
       [node, unknown, tls = call.api().streams.other_agents, tunnel = tunnel_to(node, call.api().streams),
-       done = std::move(done)](const core::Result<std::optional<Reached>>& found) {
+       done = std::move(done)](const core::Result<std::optional<Reached>>& found) mutable {
         if (!found.ok()) return done(found.error());
         if (!*found) return done(Error{Errc::not_found, unknown});
         auto address = net::uv::parse_host_port((*found)->address, 4646);
@@ -186,10 +186,10 @@ void find_agent(const Call& call, ObjectKind object, const std::string& id, net:
   if (object == ObjectKind::node) return find_agent_on(call, id, unknown, std::move(done));
   look_up<PlacedOn>(
       call, ObjectKind::alloc, id,
-      [call, unknown, done = std::move(done)](const core::Result<std::optional<PlacedOn>>& placed) {
+      [call, unknown, done = std::move(done)](const core::Result<std::optional<PlacedOn>>& placed) mutable {
         if (!placed.ok()) return done(placed.error());
         if (!*placed) return done(Error{Errc::not_found, unknown});
-        find_agent_on(call, (*placed)->node, "No path to node", done);
+        find_agent_on(call, (*placed)->node, "No path to node", std::move(done));
       });
 }
 

@@ -143,25 +143,25 @@ Archives::Archives(net::uv::Loop& loop, store::Env& env, ServerDriver& driver, F
 void Archives::save(bool stale, net::uv::Done<SavedState> done) {
   if (saving_) return done(Error{Errc::busy, "another snapshot is being saved; try again later"});
   saving_ = true;
-  const auto finish = [this, done = std::move(done)](Result<SavedState> saved) {
+  auto finish = [this, done = std::move(done)](Result<SavedState> saved) mutable {
     saving_ = false;
     done(std::move(saved));
   };
-  if (stale) return make(finish);
-  queries_.confirm(lifetime_.guard([this, finish](const Result<core::server::QueryAnswer>& current) {
-    if (!current.ok()) return finish(current.error());
-    make(finish);
-  }));
+  if (stale) return make(std::move(finish));
+  queries_.confirm(lifetime_.guard(
+      [this, finish = std::move(finish)](const Result<core::server::QueryAnswer>& current) mutable {
+        if (!current.ok()) return finish(current.error());
+        make(std::move(finish));
+      }));
 }
 
 void Archives::make(net::uv::Done<SavedState> done) {
-  driver_.when_stored(lifetime_.guard([this, done = std::move(done)](const core::Status& stored) {
+  driver_.when_stored(lifetime_.guard([this, done = std::move(done)](const core::Status& stored) mutable {
     if (!stored.ok()) return done(stored.error());
-    const auto submitted =
-        worker_.submit([&env = env_, directory = options_.directory,
-                        path = driver_.state_path()] { return make_archive(env, directory, path); },
-                       lifetime_.guard(done));
-    if (!submitted.ok()) done(submitted.error());
+
+    worker_.submit_or_refuse([&env = env_, directory = options_.directory,
+                              path = driver_.state_path()] { return make_archive(env, directory, path); },
+                             lifetime_.guard(std::move(done)));
   }));
 }
 
@@ -299,7 +299,7 @@ void Archives::await_outcome(const ComingPtr& coming, const Error& unknown) {
 
 void Archives::finish(const ComingPtr& coming, Result<core::Index> result) {
   restoring_ = false;
-  const auto done = std::exchange(coming->done, nullptr);
+  auto done = std::exchange(coming->done, nullptr);
   if (!result.ok()) {
     LOG(log_, warn, "a snapshot was not restored", {"error", result.error()});
     return done(result.error());

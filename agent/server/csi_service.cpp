@@ -107,7 +107,7 @@ void CsiService::look(const std::shared_ptr<Fetching>& fetching) {
     return;
   }
   auto out = std::make_shared<cs::FetchedCsiWork>(cs::FetchedCsiWork{index, std::move(work)});
-  add_secrets(out, 0, fetching->done);
+  add_secrets(out, 0, std::move(fetching->done));
 }
 
 // One volume at a time: there are few, and most have no secrets.
@@ -115,25 +115,26 @@ void CsiService::add_secrets(const std::shared_ptr<cs::FetchedCsiWork>& fetched,
                              Done done) {
   while (next < fetched->work.size() && fetched->work[next].verb == cs::CsiVerb::list) ++next;
   if (next >= fetched->work.size()) return done(core::to_json(*fetched));
-  secrets_of(fetched->work[next].volume,
-             lifetime_.guard([this, fetched, next, done](const core::Result<Items>& secrets) {
-               if (!secrets.ok()) return done(secrets.error());
-               fetched->work[next].secrets = *secrets;
-               add_secrets(fetched, next + 1, done);
-             }));
+  secrets_of(fetched->work[next].volume, lifetime_.guard([this, fetched, next, done = std::move(done)](
+                                                             const core::Result<Items>& secrets) mutable {
+    if (!secrets.ok()) return done(secrets.error());
+    fetched->work[next].secrets = *secrets;
+    add_secrets(fetched, next + 1, std::move(done));
+  }));
 }
 
 // A volume without secrets has no such variable: the map is empty then.
 void CsiService::secrets_of(const model::CsiVolume& volume, net::uv::Done<Items> done) {
   cs::Query query{
       .request = cs::GetVariable{model::csi_secrets_path(volume.id)}, .ns = volume.ns, .stale = true};
-  queries_.ask(std::move(query), [done = std::move(done)](const core::Result<cs::QueryAnswer>& found) {
-    if (!found.ok()) return done(found.error());
-    if (!found->json) return done(Items{});
-    auto variable = core::from_json<model::OpenVariable>(*found->json);
-    if (!variable.ok()) return done(variable.error());
-    done(std::move(variable->items));
-  });
+  queries_.ask(std::move(query),
+               [done = std::move(done)](const core::Result<cs::QueryAnswer>& found) mutable {
+                 if (!found.ok()) return done(found.error());
+                 if (!found->json) return done(Items{});
+                 auto variable = core::from_json<model::OpenVariable>(*found->json);
+                 if (!variable.ok()) return done(variable.error());
+                 done(std::move(variable->items));
+               });
 }
 
 }  // namespace agent::server

@@ -45,8 +45,8 @@ class FeatureService {
  public:
   virtual ~FeatureService() = default;
   // Answers one of core::server::rpc_requests(), after the queue and the check of ACLs. False: the method is
-  // not this service's, and `done` is not called.
-  virtual bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) = 0;
+  // not this service's, and `done` is left as it is.
+  virtual bool answer(std::uint16_t method, core::ByteView body, net::uv::Done<core::Bytes>& done) = 0;
   // Registers the methods that need the connection, such as streams.
   virtual void serve(net::rpc::Dispatcher& /*dispatcher*/) {}
 };

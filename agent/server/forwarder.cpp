@@ -46,9 +46,9 @@ void Forwarder::submit(Command&& command, ServerDriver::AnswerDone done, core::m
   if (!has_secrets(command)) return submit_complete(std::move(command), std::move(done), std::move(origin));
   if (!complete_) return done(Error{Errc::unavailable, "this server has no keys yet"});
   complete_(std::move(command),
-            lifetime_.guard([this, origin, done = std::move(done)](core::Result<Command> completed) {
+            lifetime_.guard([this, origin, done = std::move(done)](core::Result<Command> completed) mutable {
               if (completed.ok())
-                submit_complete(std::move(*completed), done, origin);
+                submit_complete(std::move(*completed), std::move(done), origin);
               else
                 done(completed.error());
             }));

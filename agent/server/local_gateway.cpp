@@ -22,10 +22,9 @@ core::Status LocalGateway::check_level(const core::model::Job& job) const {
 }
 
 void LocalGateway::settle_attachments(core::model::Job job, const core::model::AttachmentContents& contents,
-                                      bool may_compare,
-                                      const net::uv::Done<core::model::JobWithAttachments>& done) {
+                                      bool may_compare, net::uv::Done<core::model::JobWithAttachments> done) {
   secrets_.when_ready([&driver = driver_, &secrets = secrets_, job = std::move(job), contents, may_compare,
-                       done](const core::Status& ready) {
+                       done = std::move(done)](const core::Status& ready) mutable {
     if (!ready.ok()) return done(ready.error());
     done(core::model::settle_attachments(job, contents, *driver.view(), secrets.attachment_keys(),
                                          may_compare));
@@ -33,9 +32,10 @@ void LocalGateway::settle_attachments(core::model::Job job, const core::model::A
 }
 
 // If several servers make the seed at once, the first is stored.
-void LocalGateway::attachment_secret(const std::string& ns, const net::uv::Done<core::Bytes>& done) {
+void LocalGateway::attachment_secret(const std::string& ns, net::uv::Done<core::Bytes> done) {
   const core::model::VariableKey key{"default", "@large-attachments/seed"};
-  const auto answer = [&driver = driver_, &secrets = secrets_, key, ns, done](const core::Status& ready) {
+  auto answer = [&driver = driver_, &secrets = secrets_, key, ns,
+                 done = std::move(done)](const core::Status& ready) mutable {
     const auto variable = driver.view()->variable(key);
     if (!variable)
       return done(ready.ok() ? core::Error{core::Errc::unavailable, "the key is not stored yet"}
@@ -43,33 +43,37 @@ void LocalGateway::attachment_secret(const std::string& ns, const net::uv::Done<
     const auto seed = secrets.open(*variable);
     seed.ok() ? done(core::hmac_sha256(*seed, ns)) : done(seed.error());
   };
-  secrets_.when_ready([&driver = driver_, &secrets = secrets_, key, answer](const core::Status& ready) {
+  secrets_.when_ready([&driver = driver_, &secrets = secrets_, key,
+                       answer = std::move(answer)](const core::Status& ready) mutable {
     if (!ready.ok()) return answer(ready);
     // A seed whose root key is lost is replaced. That costs one more upload of each attachment.
     const auto variable = driver.view()->variable(key);
     if (variable && secrets.open(*variable).ok()) return answer(ready);
     secrets.store(key, net::secure::random_bytes(net::secure::kKeyBytes),
                   variable ? variable->modify_index : core::Index{},
-                  [&secrets, answer](const core::Status&) { secrets.when_ready(answer); });
+                  [&secrets, answer = std::move(answer)](const core::Status&) mutable {
+                    secrets.when_ready(std::move(answer));
+                  });
   });
 }
 
 void LocalGateway::store_secret(const core::model::VariableKey& key, const core::Bytes& plain,
-                                const net::uv::Done<core::Unit>& done) {
-  secrets_.when_ready([&secrets = secrets_, key, plain, done](const core::Status& ready) {
-    ready.ok() ? secrets.store(key, plain, std::nullopt, done) : done(ready);
-  });
+                                net::uv::Done<core::Unit> done) {
+  secrets_.when_ready(
+      [&secrets = secrets_, key, plain, done = std::move(done)](const core::Status& ready) mutable {
+        ready.ok() ? secrets.store(key, plain, std::nullopt, std::move(done)) : done(ready);
+      });
 }
 
-void LocalGateway::current_state(const net::uv::Done<std::shared_ptr<const core::model::StateView>>& done) {
-  queries_.confirm(lifetime_.guard([this, done](const auto& confirmed) {
+void LocalGateway::current_state(net::uv::Done<std::shared_ptr<const core::model::StateView>> done) {
+  queries_.confirm(lifetime_.guard([this, done = std::move(done)](const auto& confirmed) mutable {
     confirmed.ok() ? done(driver_.view()) : done(confirmed.error());
   }));
 }
 
 void LocalGateway::leader(bool stale, net::uv::Done<std::string> done) {
   if (stale) return done(driver_.cluster().leader);
-  queries_.confirm([this, done = std::move(done)](auto current) {
+  queries_.confirm([this, done = std::move(done)](auto current) mutable {
     if (!current.ok()) return done(current.error());
     done(driver_.cluster().leader);
   });
@@ -99,7 +103,7 @@ void LocalGateway::read_log(core::Index from, net::uv::Done<LogPage> done) {
                                 to_string(epochs.index_of(status.first))});
   driver_.read_log(
       first, status.applied, kPageBytes,
-      [epochs, last, done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) {
+      [epochs, last, done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) mutable {
         if (!entries.ok()) return done(entries.error());
         for (auto& entry : *entries) entry.id.index = epochs.index_of(entry.id.index);
         done(LogPage{.entries = std::move(*entries), .committed = last});

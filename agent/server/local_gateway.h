@@ -51,13 +51,12 @@ class LocalGateway final : public Gateway {
   }
   core::Status check_level(const core::model::Job& job) const override;
   void settle_attachments(core::model::Job job, const core::model::AttachmentContents& contents,
-                          bool may_compare,
-                          const net::uv::Done<core::model::JobWithAttachments>& done) override;
+                          bool may_compare, net::uv::Done<core::model::JobWithAttachments> done) override;
   void store_secret(const core::model::VariableKey& key, const core::Bytes& plain,
-                    const net::uv::Done<core::Unit>& done) override;
-  void current_state(const net::uv::Done<std::shared_ptr<const core::model::StateView>>& done) override;
+                    net::uv::Done<core::Unit> done) override;
+  void current_state(net::uv::Done<std::shared_ptr<const core::model::StateView>> done) override;
   // The secret from which commands derive the keys of the namespace's large attachments.
-  void attachment_secret(const std::string& ns, const net::uv::Done<core::Bytes>& done);
+  void attachment_secret(const std::string& ns, net::uv::Done<core::Bytes> done);
   void namespace_of(core::server::ObjectKind object, const std::string& id,
                     net::uv::Done<std::string> done) override;
   std::vector<std::string> names(core::model::RecordKind kind) const override;

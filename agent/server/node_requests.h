@@ -17,11 +17,12 @@ core::Result<Request> decode_body(core::ByteView body) {
 // Checks the node's secret, and answers with `answer(view, request)`. Not from a server that lags behind: the
 // node would remove the container of a service that was just placed, or an image that was just pushed.
 template <class Request, class Answer>
-void answer_from_current_state(ServerDriver& driver, core::ByteView body,
-                               const net::uv::Done<core::Bytes>& done, Answer answer) {
+void answer_from_current_state(ServerDriver& driver, core::ByteView body, net::uv::Done<core::Bytes> done,
+                               Answer answer) {
   const auto asked = core::from_json<Request>(body);
   if (!asked.ok()) return done(asked.error());
-  driver.barrier([&driver, asked = *asked, done, answer](const core::Result<core::server::Answer>& current) {
+  driver.barrier([&driver, asked = *asked, done = std::move(done),
+                  answer](const core::Result<core::server::Answer>& current) mutable {
     if (!current.ok()) return done(current.error());
     const auto& view = *driver.view();
     const auto known = core::server::check_node(view, asked.node, asked.secret_id);

@@ -28,8 +28,8 @@ void NodeTunnels::serve(net::rpc::Dispatcher& dispatcher) {
 }
 
 void NodeTunnels::open(const core::NodeId& node, net::uv::Done<net::uv::Stream> done) {
-  open_here(node, [this, node, done = std::move(done)](MadeTunnel made) {
-    made.ok() ? done(std::move(made)) : open_elsewhere(node, done);
+  open_here(node, [this, node, done = std::move(done)](MadeTunnel made) mutable {
+    made.ok() ? done(std::move(made)) : open_elsewhere(node, std::move(done));
   });
 }
 
@@ -38,7 +38,7 @@ void NodeTunnels::open_here(const core::NodeId& node, net::uv::Done<net::uv::Str
     connection->tunnel(kOpenTunnel, core::to_compact_json(OpenTunnel{node}), kNodeOpensWithin,
                        lifetime_.guard(std::move(done)));
   else
-    loop_.defer(lifetime_.guard([done = std::move(done)] { done(not_connected()); }));
+    loop_.defer(lifetime_.guard([done = std::move(done)]() mutable { done(not_connected()); }));
 }
 
 void NodeTunnels::open_elsewhere(const core::NodeId& node, net::uv::Done<net::uv::Stream> done) {

@@ -78,7 +78,8 @@ void RpcListener::on_request(Inbound inbound) {
     body.ok() ? reply.ok(*body) : reply.fail(body.error());
   };
   if (inbound.method == cs::RegisterNode::kMethod)
-    answer = lifetime_.guard([this, from = inbound.peer.address, answer](core::Result<core::Bytes> body) {
+    answer = lifetime_.guard([this, from = inbound.peer.address,
+                              answer = std::move(answer)](core::Result<core::Bytes> body) mutable {
       if (!body.ok() &&
           (body.error().code == core::Errc::in_use || body.error().code == core::Errc::rejected))
         turned_away("registration refused", from, body.error());

@@ -78,7 +78,8 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (method == cs::ClaimCsiVolume::kMethod) return claim(body, std::move(done));
   if (method == cs::FetchCsiWork::kMethod) return fetch_csi_work(body, std::move(done));
   if (method == cs::FetchAttachments::kMethod) return fetch_attachments(body, std::move(done));
-  if (method == core::model::FindObsoleteContainers::kMethod) return find_obsolete_containers(body, done);
+  if (method == core::model::FindObsoleteContainers::kMethod)
+    return find_obsolete_containers(body, std::move(done));
   for (auto* feature : features_)
     if (feature->answer(method, body, done)) return;
   auto command = cs::command_from_wire(method, body);
@@ -102,7 +103,7 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
   if (!origin.empty() && !net::uv::is_ip(origin.address)) origin = {};
   forwarder_.submit(
       std::move(*command),
-      [done = std::move(done)](core::Result<cs::Answer>&& answer) {
+      [done = std::move(done)](core::Result<cs::Answer>&& answer) mutable {
         answer.ok() ? done(core::to_compact_json(*answer)) : done(answer.error());
       },
       std::move(origin));
@@ -111,31 +112,33 @@ void RpcService::call(std::uint16_t method, core::ByteView body, const Sender& s
 void RpcService::register_node(cs::RegisterNode command, const Sender& sender, Done done) {
   command.witnessed = {sender.member};
   const auto node = command.node.id;
-  Done answer = [this, node, ip = sender.ip, done = std::move(done)](core::Result<core::Bytes> body) {
+  Done answer = [this, node, ip = sender.ip, done = std::move(done)](core::Result<core::Bytes> body) mutable {
     if (!body.ok() && body.error().code == Errc::in_use)
       forwarder_.submit(cs::ReportDuplicate{node, ip}, [](const auto&) {});
     done(std::move(body));
   };
   if (!cs::must_ask_holder(command, *driver_.view()))
     return submit_of_node(std::move(command), std::move(answer));
-  call_node_(node, lifetime_.guard([this, command = std::move(command), answer](const core::Status& called) {
+  call_node_(node, lifetime_.guard([this, command = std::move(command),
+                                    answer = std::move(answer)](const core::Status& called) mutable {
     auto asked = command;
     if (called.ok())
       asked.witnessed.holder = cs::Holder::answers;
     else if (called.error().code != Errc::busy)
       asked.witnessed.holder = cs::Holder::silent;
-    submit_of_node(std::move(asked), answer);
+    submit_of_node(std::move(asked), std::move(answer));
   }));
 }
 
 void RpcService::submit_of_node(cs::Command command, Done done) {
-  forwarder_.submit(std::move(command), [this, done = std::move(done)](core::Result<cs::Answer>&& answer) {
-    if (!answer.ok()) return done(answer.error());
-    answer->cluster_id = driver_.cluster_id();
-    answer->level = std::max(core::model::cluster_level(*driver_.view()), core::kOldestLevel);
-    if (!core::model::has_wrong_clock(*driver_.view(), driver_.self().text)) answer->time = loop_.wall();
-    done(core::to_compact_json(*answer));
-  });
+  forwarder_.submit(
+      std::move(command), [this, done = std::move(done)](core::Result<cs::Answer>&& answer) mutable {
+        if (!answer.ok()) return done(answer.error());
+        answer->cluster_id = driver_.cluster_id();
+        answer->level = std::max(core::model::cluster_level(*driver_.view()), core::kOldestLevel);
+        if (!core::model::has_wrong_clock(*driver_.view(), driver_.self().text)) answer->time = loop_.wall();
+        done(core::to_compact_json(*answer));
+      });
 }
 
 // A task's rights are looked at last, because they may change while a query blocks.
@@ -155,33 +158,34 @@ void RpcService::query(core::ByteView body, std::shared_ptr<cs::Cancellation> ca
   auto asked = decode_query(body, acl_.enforced());
   if (!asked.ok()) return done(asked.error());
   if (asked->is<cs::ResolveToken>())
-    return identities_.report(*asked,
-                              [&driver = driver_, done](const core::Result<core::acl::Report>& report) {
-                                if (!report.ok()) return done(report.error());
-                                done(core::to_compact_json(cs::QueryReply{.found = true,
-                                                                          .json = core::to_json(*report),
-                                                                          .index = driver.view()->index(),
-                                                                          .next_token = {},
-                                                                          .selects = true}));
-                              });
+    return identities_.report(*asked, [&driver = driver_, done = std::move(done)](
+                                          const core::Result<core::acl::Report>& report) mutable {
+      if (!report.ok()) return done(report.error());
+      done(core::to_compact_json(cs::QueryReply{.found = true,
+                                                .json = core::to_json(*report),
+                                                .index = driver.view()->index(),
+                                                .next_token = {},
+                                                .selects = true}));
+    });
   if (asked->is<cs::GetRecord, cs::ListRecords>()) return done(Error{Errc::denied, "Permission denied"});
   if (const auto may = acl_.enforced() ? cs::check_query(*driver_.view(), *asked) : core::ok_status();
       !may.ok())
     return done(may.error());
   asked->cancellation = std::move(cancellation);
-  queries_.ask(*asked, [this, asked = *asked, done = std::move(done)](core::Result<cs::QueryAnswer> answer) {
-    if (!answer.ok()) return done(answer.error());
-    auto json = shown_of(asked, answer->json.get());
-    if (!json.ok()) return done(json.error());
-    cs::QueryReply reply{.found = answer->json != nullptr,
-                         .json = std::move(*json),
-                         .index = answer->index,
-                         .known_leader = answer->known_leader,
-                         .last_contact = answer->last_contact,
-                         .next_token = answer->next_token,
-                         .selects = true};
-    done(core::to_compact_json(reply));
-  });
+  queries_.ask(*asked,
+               [this, asked = *asked, done = std::move(done)](core::Result<cs::QueryAnswer> answer) mutable {
+                 if (!answer.ok()) return done(answer.error());
+                 auto json = shown_of(asked, answer->json.get());
+                 if (!json.ok()) return done(json.error());
+                 cs::QueryReply reply{.found = answer->json != nullptr,
+                                      .json = std::move(*json),
+                                      .index = answer->index,
+                                      .known_leader = answer->known_leader,
+                                      .last_contact = answer->last_contact,
+                                      .next_token = answer->next_token,
+                                      .selects = true};
+                 done(core::to_compact_json(reply));
+               });
 }
 
 void RpcService::status(core::ByteView body, Done done) {
@@ -192,7 +196,7 @@ void RpcService::status(core::ByteView body, Done done) {
     if (cluster.cluster_id.empty()) cluster.cluster_id = cs::kNoClusterYet;
     return done(core::to_compact_json(cluster));
   }
-  driver_.barrier([this, done = std::move(done)](core::Result<cs::Answer> current) {
+  driver_.barrier([this, done = std::move(done)](core::Result<cs::Answer> current) mutable {
     if (!current.ok()) return done(current.error());
     done(core::to_compact_json(driver_.cluster()));
   });
@@ -261,7 +265,7 @@ void RpcService::derive(core::ByteView body, Done done) {
           : core::model::vault_access(*task);
   if (!access.ok() || !*access) return done(Error{Errc::not_found, "the task has no vault block"});
   vault_.make(*alloc, asked->task, **access,
-              [done = std::move(done)](const core::Result<core::vault::Grant>& grant) {
+              [done = std::move(done)](const core::Result<core::vault::Grant>& grant) mutable {
                 if (grant.ok())
                   done(core::to_json(*grant));
                 else
@@ -274,7 +278,7 @@ void RpcService::fetch_attachments(core::ByteView body, Done done) {
   if (!asked.ok()) return done(asked.error());
   if (const auto known = authenticate(asked->node, asked->secret_id); !known.ok()) return done(known.error());
   secrets_.when_ready(
-      lifetime_.guard([this, asked = *asked, done = std::move(done)](const core::Status& ready) {
+      lifetime_.guard([this, asked = *asked, done = std::move(done)](const core::Status& ready) mutable {
         if (!ready.ok()) return done(ready.error());
         const auto contents = cs::attachments_for(asked, *driver_.view(), secrets_.attachment_keys());
         contents.ok() ? done(contents->empty() ? "{}" : core::to_json(*contents)) : done(contents.error());
@@ -294,14 +298,14 @@ void RpcService::fetch_csi_work(core::ByteView body, Done done) {
   csi_.fetch(*asked, std::move(done));
 }
 
-void RpcService::find_obsolete_containers(core::ByteView body, const Done& done) {
+void RpcService::find_obsolete_containers(core::ByteView body, Done done) {
   answer_from_current_state<core::model::FindObsoleteContainers>(
-      driver_, body, done, [](const auto& view, const auto& asked) -> core::Result<core::Bytes> {
+      driver_, body, std::move(done), [](const auto& view, const auto& asked) -> core::Result<core::Bytes> {
         return core::to_json(core::model::obsolete_containers(view, asked));
       });
 }
 
-core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body, Done on_item) {
+core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteView body, OnItem on_item) {
   driver_.meters().rpc_requests.add();
   TRY(const auto asked, decode_body<cs::WatchAssignment>(body));
   TRY(authenticate(asked.node, asked.secret_id));
@@ -309,7 +313,7 @@ core::Result<std::unique_ptr<RpcService::Watch>> RpcService::watch(core::ByteVie
   return std::make_unique<Watch>(driver_, asked, std::move(on_item));
 }
 
-RpcService::Watch::Watch(ServerDriver& driver, const cs::WatchAssignment& asked, Done on_item)
+RpcService::Watch::Watch(ServerDriver& driver, const cs::WatchAssignment& asked, OnItem on_item)
     : driver_(driver), stream_(asked), instance_(asked.instance), on_item_(std::move(on_item)) {
   look();
 }

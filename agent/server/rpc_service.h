@@ -39,6 +39,7 @@ namespace agent::server {
 class RpcService {
  public:
   using Done = net::uv::Done<core::Bytes>;
+  using OnItem = std::function<void(core::Result<core::Bytes>)>;
 
   // All outlive this. While `acl` is enforced, core/server/rpc/rpc_rights.h says who is served.
   RpcService(net::uv::Loop& loop, ServerDriver& driver, Forwarder& forwarder, Queries& queries,
@@ -80,7 +81,7 @@ class RpcService {
   // One client's subscription; ends when destroyed. An error is its last item.
   class Watch {
    public:
-    Watch(ServerDriver& driver, const core::server::WatchAssignment& asked, Done on_item);
+    Watch(ServerDriver& driver, const core::server::WatchAssignment& asked, OnItem on_item);
     ~Watch();
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
@@ -94,14 +95,14 @@ class RpcService {
     ServerDriver& driver_;
     core::server::AssignmentStream stream_;
     std::string instance_;
-    Done on_item_;
+    OnItem on_item_;
     std::string volumes_;  // Assignment::host_volumes at the index `records_`
     core::Index records_;
     core::server::Ticket ticket_ = 0;
     net::uv::Lifetime lifetime_;
   };
   // Errc::denied or not_found if the node's id or secret is wrong, in_use if another instance holds it.
-  core::Result<std::unique_ptr<Watch>> watch(core::ByteView body, Done on_item);
+  core::Result<std::unique_ptr<Watch>> watch(core::ByteView body, OnItem on_item);
   // Errc::denied or not_found, as above.
   core::Status authenticate(const core::NodeId& node, const std::string& secret) const;
 
@@ -119,7 +120,7 @@ class RpcService {
   void fetch_attachments(core::ByteView body, Done done);
   void claim(core::ByteView body, Done done);
   void fetch_csi_work(core::ByteView body, Done done);
-  void find_obsolete_containers(core::ByteView body, const Done& done);
+  void find_obsolete_containers(core::ByteView body, Done done);
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;

@@ -49,7 +49,7 @@ QueryAnswer in_json(std::string json, core::Index index) {
 }
 
 net::uv::Done<core::server::Answer> without_answer(net::uv::Done<core::Unit> done) {
-  return [done = std::move(done)](const core::Result<core::server::Answer>& answer) {
+  return [done = std::move(done)](const core::Result<core::server::Answer>& answer) mutable {
     done(answer.ok() ? core::ok_status() : core::Status(answer.error()));
   };
 }
@@ -103,16 +103,16 @@ Secrets::Duties::ServerState Secrets::observe() {
 void Secrets::carry_out(Duties::Output& calls) {
   for (const auto& call : calls.started) {
     // Never in the same turn of the loop: there may be many variables that fail at once.
-    const net::uv::Done<core::Unit> done = lifetime_.guard([this, id = call.id](const core::Status& status) {
+    net::uv::Done<core::Unit> done = lifetime_.guard([this, id = call.id](const core::Status& status) {
       duties_.tell_soon(status.ok() ? Duties::Replied{id, {core::Unit{}}}
                                     : Duties::Replied{id, status.error()});
     });
     std::visit(core::Overloaded{
-                   [&](const Duties::FetchWrappingKeys&) { wrapping_.gather(done); },
+                   [&](const Duties::FetchWrappingKeys&) { wrapping_.gather(std::move(done)); },
                    [&](const Duties::Rotate&) {
-                     forwarder_.submit(core::server::AddRootKey{}, without_answer(done));
+                     forwarder_.submit(core::server::AddRootKey{}, without_answer(std::move(done)));
                    },
-                   [&](const Duties::Reencrypt& request) { reencrypt(*request.variable, done); },
+                   [&](const Duties::Reencrypt& request) { reencrypt(*request.variable, std::move(done)); },
                },
                call.request);
   }
@@ -163,7 +163,8 @@ void Secrets::with_active(net::uv::Done<Active> done) {
   auto now = active();
   if (now.ok()) return done(std::move(now));
   if (now.error().code != Errc::not_found)
-    return wrapping_.gather(lifetime_.guard([this, done](const core::Status&) { done(active()); }));
+    return wrapping_.gather(
+        lifetime_.guard([this, done = std::move(done)](const core::Status&) mutable { done(active()); }));
   await_first_.push_back(std::move(done));
   if (await_first_.size() == 1) make_first_key();
 }
@@ -185,16 +186,17 @@ void Secrets::make_first_key() {
 }
 
 void Secrets::first_key_made(const core::Result<Active>& key) {
-  for (const auto& done : std::exchange(await_first_, {})) done(key);
+  for (auto& done : std::exchange(await_first_, {})) done(key);
 }
 
 void Secrets::complete(core::server::Command command, net::uv::Done<core::server::Command> done) {
   if (const auto* table = sealer_of(command))
-    return when_ready(lifetime_.guard([this, table, command, done](const core::Status& ready) {
-      if (!ready.ok()) return done(ready.error());
-      done(table->seal_secrets(command,
-                               [this](const auto& key, core::ByteView plain) { return seal(key, plain); }));
-    }));
+    return when_ready(
+        lifetime_.guard([this, table, command, done = std::move(done)](const core::Status& ready) mutable {
+          if (!ready.ok()) return done(ready.error());
+          done(table->seal_secrets(
+              command, [this](const auto& key, core::ByteView plain) { return seal(key, plain); }));
+        }));
   if (auto* set = command.get_if<core::server::SetVariable>())
     return seal_items(std::move(*set), std::move(done));
   make_key(std::move(command).as<core::server::AddRootKey>(), std::move(done));
@@ -227,19 +229,19 @@ net::uv::Worker& Secrets::worker() {
 
 // Ignores any key in the command: others may know a key that comes from outside.
 void Secrets::make_key(core::server::AddRootKey command, net::uv::Done<core::server::Command> done) {
-  wrapping_.secure(lifetime_.guard(
-      [this, command = std::move(command), done = std::move(done)](const core::Status& secure) {
-        if (!secure.ok()) return done(secure.error());
-        const auto made = lifetime_.guard([this, command, done](const core::Result<OpenedKey>& key) {
-          key.ok() ? seal_key(command, *key, done) : done(key.error());
+  wrapping_.secure(lifetime_.guard([this, command = std::move(command),
+                                    done = std::move(done)](const core::Status& secure) mutable {
+    if (!secure.ok()) return done(secure.error());
+    auto made =
+        lifetime_.guard([this, command, done = std::move(done)](const core::Result<OpenedKey>& key) mutable {
+          key.ok() ? seal_key(command, *key, std::move(done)) : done(key.error());
         });
-        if (const auto submitted = worker().submit([] { return OpenedKey::make(); }, made); !submitted.ok())
-          done(submitted.error());
-      }));
+    worker().submit_or_refuse([] { return OpenedKey::make(); }, std::move(made));
+  }));
 }
 
 void Secrets::seal_key(core::server::AddRootKey command, const OpenedKey& key,
-                       const net::uv::Done<core::server::Command>& done) {
+                       net::uv::Done<core::server::Command> done) {
   const auto bytes = key.to_bytes();
   if (!bytes.ok()) return done(bytes.error());
   const auto now = loop_.wall();
@@ -280,9 +282,9 @@ void Secrets::open_variable(QueryAnswer stored, net::uv::Done<QueryAnswer> done)
 
 void Secrets::sign(std::vector<std::string> claims, net::uv::Done<std::vector<std::string>> done) {
   with_active(lifetime_.guard(
-      [this, claims = std::move(claims), done = std::move(done)](const core::Result<Active>& now) {
+      [this, claims = std::move(claims), done = std::move(done)](const core::Result<Active>& now) mutable {
         if (!now.ok()) return done(now.error());
-        const auto submitted = worker().submit(
+        worker().submit_or_refuse(
             [claims, key = now->key, id = now->meta->id]() -> core::Result<std::vector<std::string>> {
               std::vector<std::string> tokens;
               for (const auto& one : claims) {
@@ -291,8 +293,7 @@ void Secrets::sign(std::vector<std::string> claims, net::uv::Done<std::vector<st
               }
               return tokens;
             },
-            done);
-        if (!submitted.ok()) done(submitted.error());
+            std::move(done));
       }));
 }
 
@@ -306,7 +307,7 @@ core::Result<std::string> Secrets::claims(std::string_view token) {
 void Secrets::keys(const core::server::Query& query, net::uv::Done<QueryAnswer> done) {
   if (!query.is<core::server::ListPublicKeys>() || !driver_.view()->root_keys().empty())
     return done(present_keys(query));
-  with_active([this, query, done = std::move(done)](const core::Result<Active>& first) {
+  with_active([this, query, done = std::move(done)](const core::Result<Active>& first) mutable {
     first.ok() ? done(present_keys(query)) : done(first.error());
   });
 }

@@ -79,7 +79,7 @@ class Secrets {
   void seal_items(core::server::SetVariable command, net::uv::Done<core::server::Command> done);
   void make_key(core::server::AddRootKey command, net::uv::Done<core::server::Command> done);
   void seal_key(core::server::AddRootKey command, const OpenedKey& key,
-                const net::uv::Done<core::server::Command>& done);
+                net::uv::Done<core::server::Command> done);
   net::uv::Worker& worker();
   void watch();
   Duties::ServerState observe();

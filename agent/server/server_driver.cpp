@@ -149,10 +149,10 @@ void ServerDriver::barrier(AnswerDone done) {
 
 void ServerDriver::when_loaded(StatusDone done) {
   const auto ticket = next_ticket_++;
-  const auto tell = [done = std::move(done)](const core::Result<core::server::Answer>& loaded) {
+  auto tell = [done = std::move(done)](const core::Result<core::server::Answer>& loaded) mutable {
     done(loaded.ok() ? core::ok_status() : loaded.error());
   };
-  waiting_.emplace(ticket, Waiting{tell, {}, {}});
+  waiting_.emplace(ticket, Waiting{std::move(tell), {}, {}});
   feed(core::server::LoadAwaited{ticket});
 }
 

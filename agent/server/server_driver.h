@@ -60,7 +60,7 @@ class ServerDriver {
     std::function<void(const core::server::LoadReported&)> send_load = {};  // to the leader
   };
   // Not net::uv::Done: an answer is large, and by value it would be moved at every call, for each heartbeat.
-  using AnswerDone = std::function<void(core::Result<core::server::Answer>&&)>;
+  using AnswerDone = std::move_only_function<void(core::Result<core::server::Answer>&&)>;
   using StatusDone = net::uv::Done<core::Unit>;
 
   // Starts from the result of restore(), and begins a new cluster if `options.bootstrap` is set.
@@ -84,9 +84,7 @@ class ServerDriver {
   // Calls `done`, maybe before this returns, once the database at state_path() holds all that view() shows.
   // Errc::no_space if the disk is too full for that, unavailable if another program has had the database
   // locked for long.
-  void when_stored(std::function<void(core::Status)> done) {
-    state_.when_stored(server_.view()->index(), std::move(done));
-  }
+  void when_stored(StatusDone done) { state_.when_stored(server_.view()->index(), std::move(done)); }
   bool database_far_behind() const { return state_.far_behind(); }
   void receive(core::raft::Received message);
   void unreachable(const core::ServerId& peer);

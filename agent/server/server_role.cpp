@@ -156,8 +156,8 @@ core::Error ServerRole::discard_state(const core::Error& damage) {
 
 net::rpc::PoolOptions ServerRole::vetted_peer_options(const config::Config& config) {
   auto options = peer_options(config, protection());
-  options.vet = [this](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
-    formation_->vet(server, done);
+  options.vet = [this](net::rpc::Connection& server, net::uv::Done<core::Unit> done) {
+    formation_->vet(server, std::move(done));
   };
   return options;
 }
@@ -296,7 +296,9 @@ core::Status ServerRole::listen(const config::Config& config, core::Rng& rng, co
   tunnels_ =
       std::make_unique<NodeTunnels>(loop_, peer_options(config, protection()), rng.fork(), tunnel_hooks());
   service_->call_nodes_with([this](const core::NodeId& node, net::uv::Done<core::Unit> done) {
-    tunnels_->open(node, [done](const auto& made) { done(made.ok() ? core::ok_status() : made.error()); });
+    tunnels_->open(node, [done = std::move(done)](const auto& made) mutable {
+      done(made.ok() ? core::ok_status() : made.error());
+    });
   });
   for (const auto* table : feature_tables(&Feature::server)) {
     if (table->make_service == nullptr) continue;

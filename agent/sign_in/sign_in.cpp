@@ -77,14 +77,14 @@ void SignIn::run_next() {
         task.result = work(task);
         return std::move(task);
       },
-      [this, done = next.done, before](core::Result<Task> finished) {
+      [this, done = std::move(next.done), before](core::Result<Task> finished) mutable {
         auto& task = *finished;
         if (task.provider && task.provider != before)
           known_[task.method.name] = {task.method.hash, task.provider, loop_.now()};
         run_next();
         done(std::move(task.result));
       });
-  if (!submitted.ok()) next.done(submitted.error());
+  ASSERT(submitted.ok());  // at most one job for each thread
 }
 
 void SignIn::verify(const Method& method, std::string token, net::uv::Done<std::string> done) {

@@ -49,7 +49,7 @@ void Api::start_queued() {
     const Error error{
         Errc::unavailable,
         std::format("Vault at {}: {}", core::with_origins_only(config_.address), started.error().detail)};
-    loop_.defer(lifetime_.guard([done = queued_.front().done, error] { done(error); }));
+    loop_.defer(lifetime_.guard([done = std::move(queued_.front().done), error]() mutable { done(error); }));
   }
 }
 
@@ -66,7 +66,8 @@ core::Result<net::tls::ContextPtr> Api::tls() {
   return tls_;
 }
 
-core::Status Api::start(const Exchange& exchange) {
+// Takes `exchange` only if it succeeds.
+core::Status Api::start(Exchange& exchange) {
   const auto& request = exchange.request;
   TRY(const auto url, net::http::parse_location(exchange.url));
   net::http::Outgoing out{.method = http_method(request.method),
@@ -87,9 +88,11 @@ core::Status Api::start(const Exchange& exchange) {
   if (!ns.empty() && !request.in_root_namespace) out.headers.set("X-Vault-Namespace", ns);
   TRY(const auto server, net::http::route_by_proxy(loop_, url, out, ::getenv));
   ++in_flight_;
-  http_.send(server, std::move(out), [this, exchange](const core::Result<net::http::Response>& response) {
-    on_response(exchange, response);
-  });
+  http_.send(
+      server, std::move(out),
+      [this, exchange = std::move(exchange)](const core::Result<net::http::Response>& response) mutable {
+        on_response(std::move(exchange), response);
+      });
   return core::ok_status();
 }
 

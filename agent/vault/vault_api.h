@@ -35,7 +35,7 @@ class Api {
   };
   Api(net::uv::Loop& loop, config::Vault config) : loop_(loop), config_(std::move(config)), http_(loop) {}
   void start_queued();
-  core::Status start(const Exchange& exchange);
+  core::Status start(Exchange& exchange);
   void on_response(Exchange exchange, const core::Result<net::http::Response>& response);
   core::Result<net::tls::ContextPtr> tls();
 

@@ -56,7 +56,7 @@ struct Call::State {
   void finish(core::Result<core::Bytes> outcome) {
     limit.disarm();
     stream.reset();
-    const auto tell = std::exchange(done, {});
+    auto tell = std::exchange(done, {});
     if (tell) tell(std::move(outcome));
   }
 };

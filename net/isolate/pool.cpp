@@ -31,11 +31,11 @@ void Pool::submit(Limits limits, std::function<Output(const Limits&)> run, Done 
         loop_,
         uv::Worker::Options{.name = options_.name, .queue_max = held_max, .threads = options_.running_max});
   limits.abandoned = [alive = std::weak_ptr(alive_)] { return alive.expired(); };
-  const auto submitted =
-      worker_->submit([limits = std::move(limits), run = std::move(run)] { return run(limits); }, done);
-  if (!submitted.ok())
-    done(core::Error{core::Errc::busy, "too many " + options_.holds + " are waiting: the limit is " +
-                                           std::to_string(held_max) + "; try again later"});
+  if (!worker_->room().ok())
+    return done(core::Error{core::Errc::busy, "too many " + options_.holds + " are waiting: the limit is " +
+                                                  std::to_string(held_max) + "; try again later"});
+  worker_->submit_or_refuse([limits = std::move(limits), run = std::move(run)] { return run(limits); },
+                            std::move(done));
 }
 
 }  // namespace net::isolate

@@ -9,7 +9,7 @@
 namespace net::rpc {
 namespace {
 
-void tell(const Connection::State::Call& call, core::Result<core::Bytes> result) {
+void tell(Connection::State::Call& call, core::Result<core::Bytes> result) {
   if (call.done) return call.done(std::move(result));
   if (!call.ended) return;
   call.ended(result.ok() ? core::ok_status() : core::Status(std::move(result).error()));
@@ -57,7 +57,8 @@ CallId Connection::State::add_call(Method method, core::ByteView body, core::Dur
 }
 
 void Connection::State::fail_later(Call call, core::Error error) {
-  loop.defer(lifetime.guard([call = std::move(call), error = std::move(error)] { tell(call, error); }));
+  loop.defer(
+      lifetime.guard([call = std::move(call), error = std::move(error)]() mutable { tell(call, error); }));
 }
 
 void Connection::State::on_reply(const Envelope& envelope) {

@@ -283,7 +283,7 @@ void ClientPool::State::on_outcome(CallId id, core::Result<core::Bytes> result) 
 void ClientPool::State::finish(CallId id, core::Result<core::Bytes> result) {
   const auto node = calls.extract(id);
   ASSERT(!node.empty());
-  const auto& call = *node.mapped();
+  auto& call = *node.mapped();
   if (call.done) return call.done(std::move(result));
   if (call.opened) return call.opened(std::move(result).error());
   if (call.ended) call.ended(result.ok() ? core::ok_status() : core::Status(std::move(result).error()));

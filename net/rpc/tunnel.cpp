@@ -80,7 +80,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
   }
 
   void on_ended(const core::Status& how) {
-    if (const auto tell = std::exchange(opened, nullptr)) {
+    if (auto tell = std::exchange(opened, nullptr)) {
       close();
       return tell(how.ok() ? core::Error{core::Errc::unsupported,
                                          "the peer ended the RPC request without opening a tunnel"}
@@ -155,7 +155,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
     const auto hold = shared_from_this();
     if (!closed && reading && !unread.empty()) deliver(std::exchange(unread, {}));
     if (!closed && reading) set_paused(false);
-    for (const auto& done : std::exchange(written, {}))
+    for (auto& done : std::exchange(written, {}))
       if (!closed) done(core::ok_status());
     if (!closed) broken ? tell_broken() : tell_progress();
   }
@@ -168,7 +168,7 @@ struct TunnelEnd : std::enable_shared_from_this<TunnelEnd> {
 
   void tell_broken() {
     waiting_bytes = 0;
-    for (const auto& lost : std::exchange(waiting, {}))
+    for (auto& lost : std::exchange(waiting, {}))
       if (!closed && lost.done) lost.done(*broken);
     if (!closed && reader && !std::exchange(told_broken, true)) std::shared_ptr(reader)->on_end(*broken);
   }

@@ -101,7 +101,7 @@ void Handshake::fail(core::Error why, core::Bytes last_words) {
 void Handshake::end(core::Result<uv::Stream> result) {
   limit_.disarm();
   wire_.reset();
-  const auto tell = std::exchange(done_, nullptr);
+  auto tell = std::exchange(done_, nullptr);
   if (tell) tell(std::move(result));
 }
 

@@ -5,7 +5,6 @@
 #include <optional>
 #include <utility>
 
-#include "net/uv/lifetime.h"
 #include "net/uv/loop.h"
 #include "net/uv/worker.h"
 
@@ -18,8 +17,7 @@ class LazyWorker {
   // `done` is called once, after this call has returned, unless the worker is destroyed first.
   template <class Work, class T = typename std::invoke_result_t<Work&>::Value>
   void submit(Work work, std::type_identity_t<Done<T>> done) {
-    const auto queued = started().submit(std::move(work), done);
-    if (!queued.ok()) loop_.defer(lifetime_.guard([done, queued] { done(queued.error()); }));
+    started().submit_or_defer(std::move(work), std::move(done));
   }
   Worker& started() { return worker_ ? *worker_ : worker_.emplace(loop_, options_); }
 
@@ -27,7 +25,6 @@ class LazyWorker {
   Loop& loop_;
   Worker::Options options_;
   std::optional<Worker> worker_;
-  Lifetime lifetime_;
 };
 
 }  // namespace net::uv

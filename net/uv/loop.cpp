@@ -93,7 +93,7 @@ void Loop::run() {
 }
 void Loop::stop() { uv_stop(&state_->loop); }
 
-void Loop::defer(std::function<void()> fn) {
+void Loop::defer(std::move_only_function<void()> fn) {
   state_->waiting.push_back({std::move(fn), nullptr});
   if (state_->idle == nullptr) return;  // the loop is being destroyed, and this function with it
   uv_idle_start(&state_->idle->handle,
@@ -104,9 +104,13 @@ void Loop::State::run_deferred() {
   ASSERT(running.empty());
   std::swap(waiting, running);  // what these defer runs a turn later, after waiting events
   for (std::size_t i = 0; i < running.size(); ++i) {
-    if (running[i].owner != nullptr) running[i].owner->scheduled_ = false;
-    const auto fn = std::move(running[i].fn);
-    if (fn) fn();
+    if (const auto* owner = running[i].owner) {
+      owner->scheduled_ = false;
+      const auto fn = owner->fn_;  // a copy: the call may destroy its owner
+      fn();
+    } else if (auto fn = std::move(running[i].fn)) {
+      fn();
+    }
   }
   running.clear();
   if (waiting.empty()) uv_idle_stop(&idle->handle);
@@ -134,7 +138,7 @@ Deferred::~Deferred() {
 void Deferred::schedule() {
   if (scheduled_) return;
   scheduled_ = true;
-  loop_.waiting.push_back({fn_, this});
+  loop_.waiting.push_back({nullptr, this});
   uv_idle_start(&loop_.idle->handle,
                 [](uv_idle_t* h) { static_cast<IdleState*>(h->data)->loop->run_deferred(); });
 }

@@ -28,7 +28,7 @@ class Loop {
   // Makes run() return after the current turn. Callable from any callback of this loop.
   void stop();
   // Calls `fn` on this loop soon: after the current callback returned, before waiting for events.
-  void defer(std::function<void()> fn);
+  void defer(std::move_only_function<void()> fn);
   // Destroys the deferred functions without calling them. Call it after run(), before destroying objects that
   // what they own may refer to.
   void drop_deferred();

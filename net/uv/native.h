@@ -38,7 +38,7 @@ class Lookups;
 
 struct Loop::State {
   struct Entry {
-    std::function<void()> fn;
+    std::move_only_function<void()> fn;
     const Deferred* owner;
   };
 

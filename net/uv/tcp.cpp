@@ -128,7 +128,7 @@ struct TcpConnect::State {
     request = nullptr;
     stream.reset();
     timer.reset();
-    const auto tell = std::exchange(done, {});
+    auto tell = std::exchange(done, {});
     tell(std::move(result));
   }
   void on_connected(int status) {

@@ -107,7 +107,7 @@ struct UnixConnect::State {
   // Ends the attempt; `done` may destroy this object.
   void finish(core::Result<Stream> result) {
     stream.reset();
-    const auto tell = std::exchange(done, {});
+    auto tell = std::exchange(done, {});
     tell(std::move(result));
   }
   void on_connected(int status) {

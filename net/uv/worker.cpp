@@ -10,6 +10,7 @@
 #include <thread>
 #include <vector>
 
+#include "net/uv/lifetime.h"
 #include "net/uv/native.h"
 
 namespace net::uv {
@@ -31,19 +32,21 @@ struct Worker::State {
   std::vector<std::unique_ptr<Job>> finished;  // guarded by mutex
   bool stopping = false;                       // guarded by mutex
 
+  Loop& loop;
   Options options;
   std::size_t pending = 0;  // used only by the loop's thread
   std::vector<std::thread> threads;
   Owned<WakeUp> wake_up;
+  Lifetime lifetime;
 
-  State(Loop& loop, const Options& given);
+  State(Loop& on, const Options& given);
   ~State();
   void add_thread();
   void work();
   void deliver();
 };
 
-Worker::State::State(Loop& loop, const Options& given) : options(given), wake_up(new WakeUp) {
+Worker::State::State(Loop& on, const Options& given) : loop(on), options(given), wake_up(new WakeUp) {
   ASSERT(options.threads > 0);
   ASSERT(uv_async_init(&loop.state().loop, &wake_up->handle, [](uv_async_t* h) {
            auto& self = *static_cast<WakeUp*>(h->data);
@@ -108,9 +111,18 @@ Worker::Worker(Loop& loop, Options options) : state_(new State(loop, options)) {
 Worker::Worker(Worker&&) noexcept = default;
 Worker::~Worker() = default;
 
-core::Status Worker::submit_job(std::unique_ptr<Job> job) {
+core::Status Worker::room() const {
   if (state_->pending >= state_->options.queue_max)
     return core::Error{core::Errc::busy, "worker queue is full"};
+  return core::ok_status();
+}
+
+void Worker::defer(std::move_only_function<void()> fn) {
+  state_->loop.defer(state_->lifetime.guard(std::move(fn)));
+}
+
+core::Status Worker::submit_job(std::unique_ptr<Job> job) {
+  TRY(room());
   if (state_->pending++ == 0) uv_ref(reinterpret_cast<uv_handle_t*>(&state_->wake_up->handle));
   {
     const std::lock_guard lock(state_->mutex);

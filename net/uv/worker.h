@@ -47,6 +47,21 @@ class Worker {
     // make_unique would instantiate a unique_ptr for each caller.
     return submit_job(std::unique_ptr<Job>(new TypedJob<Work, T>(std::move(work), std::move(done))));
   }
+  // As submit(), but a full queue is the error of `done`, which is then called before this returns.
+  template <class Work, class T = typename std::invoke_result_t<Work&>::Value>
+  void submit_or_refuse(Work work, std::type_identity_t<Done<T>> done) {
+    if (const auto free = room(); !free.ok()) return done(free.error());
+    (void)submit(std::move(work), std::move(done));
+  }
+  // The same, but `done` gets that error after this has returned, unless the worker is destroyed first.
+  template <class Work, class T = typename std::invoke_result_t<Work&>::Value>
+  void submit_or_defer(Work work, std::type_identity_t<Done<T>> done) {
+    if (const auto free = room(); !free.ok())
+      return defer([done = std::move(done), free]() mutable { done(free.error()); });
+    (void)submit(std::move(work), std::move(done));
+  }
+  // Errc::busy when the queue is full.
+  core::Status room() const;
   // Jobs submitted and not yet answered.
   std::size_t pending() const;
 
@@ -70,6 +85,7 @@ class Worker {
   };
 
   core::Status submit_job(std::unique_ptr<Job> job);
+  void defer(std::move_only_function<void()> fn);
 
   std::unique_ptr<State> state_;
 };

@@ -4,7 +4,7 @@
 namespace agent::client::copy {
 
 void CopySource::serve(const std::string& id, const std::string& token, core::ByteView body, const Find& find,
-                       const net::uv::Done<core::Bytes>& done) {
+                       net::uv::Done<core::Bytes> done) {
   auto request = decode_request(body);
   if (!request.ok()) return done(core::invalid(request.error().detail));
   const auto offer = find(request->last);
@@ -15,16 +15,16 @@ void CopySource::serve(const std::string& id, const std::string& token, core::By
   auto& sender = senders_[id];
   if (!sender) sender = std::make_shared<TreeSender>(token);
   if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "copy-source"});
-  const auto submitted = worker_->submit(
+  worker_->submit_or_refuse(
       [sender, request = *request, offer = *offer]() -> core::Result<core::Bytes> {
         return sender->answer(request, offer.trees);
       },
       // The tree may have been deleted meanwhile, and a part of it must not pass for the whole.
-      lifetime_.guard([find, last = request->last, done](core::Result<core::Bytes> answer) {
-        const auto still = find(last);
-        still.ok() ? done(std::move(answer)) : done(still.error());
-      }));
-  if (!submitted.ok()) done(submitted.error());
+      lifetime_.guard(
+          [find, last = request->last, done = std::move(done)](core::Result<core::Bytes> answer) mutable {
+            const auto still = find(last);
+            still.ok() ? done(std::move(answer)) : done(still.error());
+          }));
 }
 
 }  // namespace agent::client::copy

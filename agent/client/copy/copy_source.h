@@ -28,12 +28,12 @@ class CopySource {
 
   // REQUIRES: the asker has shown `token`.
   void serve(const std::string& id, const std::string& token, core::ByteView body, const Find& find,
-             const net::uv::Done<core::Bytes>& done);
+             net::uv::Done<core::Bytes> done);
   // Frees what is kept for the copy.
   void forget(const std::string& id) { senders_.erase(id); }
 
   FindVolume find_volume;  // unset: this node moves no volumes
-  std::function<void(const std::string& pairing, core::ByteView body, const net::uv::Done<core::Bytes>&)>
+  std::function<void(const std::string& pairing, core::ByteView body, net::uv::Done<core::Bytes>)>
       serve_standby;
 
  private:

@@ -19,13 +19,14 @@ void Calls::send(const char* method, core::Bytes message, core::Duration timeout
   // fails like a socket that nobody listens on.
   const auto [above, name] = paths::split_last(socket_);
   auto found = paths::find({above, name});
-  const auto socket =
-      std::make_shared<paths::Descriptor>(found.ok() ? std::move(*found) : paths::Descriptor(-1));
+  auto socket = found.ok() ? std::move(*found) : paths::Descriptor(-1);
+  const auto path = found.ok() ? paths::through(socket.number()) : above;
   calls_.try_emplace(
-      id, loop_, found.ok() ? paths::through(socket->number()) : above,
+      id, loop_, path,
       net::grpc::Request{.method = method, .message = std::move(message), .timeout = timeout},
-      [this, id, method, socket, done = std::move(done)](core::Result<core::Bytes> body) {
-        const auto tell = done;  // a copy: the next line destroys this function
+      [this, id, method, socket = std::move(socket),
+       done = std::move(done)](core::Result<core::Bytes> body) mutable {
+        auto tell = std::move(done);  // the next line destroys this function
         calls_.erase(id);
         tell(body.ok() ? std::move(body) : core::within(name_of(method), std::move(body).error()));
       });

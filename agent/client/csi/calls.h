@@ -25,7 +25,7 @@ class Calls {
   template <class Request>
   void ask(const Request& request, core::Duration timeout, net::uv::Done<typename Request::Response> done) {
     send(Request::kMethod, net::grpc::to_protobuf(request), timeout,
-         [done = std::move(done)](const core::Result<core::Bytes>& body) {
+         [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
            if (!body.ok()) return done(body.error());
            auto answer = net::grpc::from_protobuf<typename Request::Response>(*body);
            if (!answer.ok()) return done(core::within(name_of(Request::kMethod), answer.error()));

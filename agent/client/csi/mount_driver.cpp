@@ -52,7 +52,8 @@ void MountDriver::carry_out(Mounts::Output& out) {
       for (const auto& record : *records)
         (*result)[record.name] = {target_of(places_, record), record.read_only,
                                   places_.mounts_of(record.plugin_id)};
-    loop_.defer(lifetime_.guard([done = waiting_.extract(alloc).mapped(), result] { done(result); }));
+    loop_.defer(lifetime_.guard(
+        [done = std::move(waiting_.extract(alloc).mapped()), result]() mutable { done(result); }));
   }
 }
 

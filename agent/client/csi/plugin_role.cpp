@@ -65,9 +65,9 @@ class PluginRole::Preparation final : public SetupStep {
   Preparation(PluginRole& role, std::vector<std::pair<std::string, unsigned>> directories, std::string socket,
               std::optional<core::Error> refusal, SetupOutlets outlets)
       : outlets_(std::move(outlets)) {
-    const net::uv::Done<core::Unit> ready = lifetime_.guard([this](const core::Status& made) { end(made); });
+    net::uv::Done<core::Unit> ready = lifetime_.guard([this](const core::Status& made) { end(made); });
     if (refusal) {
-      role.loop_.defer([ready, error = *refusal] { ready(error); });
+      role.loop_.defer([ready = std::move(ready), error = *refusal]() mutable { ready(error); });
       return;
     }
     role.on_disk(
@@ -77,7 +77,7 @@ class PluginRole::Preparation final : public SetupStep {
             return posix::failure("remove " + socket);
           return core::ok_status();
         },
-        ready);
+        std::move(ready));
   }
 
  private:
@@ -100,8 +100,7 @@ PluginRole::~PluginRole() = default;
 void PluginRole::on_disk(std::function<core::Status()> job, net::uv::Done<core::Unit> done) {
   if (!worker_)
     worker_ = std::make_unique<net::uv::Worker>(loop_, net::uv::Worker::Options{.name = "plugins"});
-  const auto submitted = worker_->submit(std::move(job), done);
-  if (!submitted.ok()) loop_.defer([done, submitted] { done(submitted); });
+  worker_->submit_or_defer(std::move(job), std::move(done));
 }
 
 MakeStep PluginRole::step() {

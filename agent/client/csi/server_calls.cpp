@@ -18,7 +18,7 @@ constexpr core::Duration kClaimTime = std::chrono::minutes(5);
 constexpr core::Duration kFetchGrace = std::chrono::seconds(30);
 
 net::uv::Done<core::Bytes> only_whether(net::uv::Done<core::Unit> done) {
-  return [done = std::move(done)](const core::Result<core::Bytes>& body) {
+  return [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
     done(body.ok() ? core::ok_status() : core::Status(body.error()));
   };
 }
@@ -28,7 +28,7 @@ net::uv::Done<core::Bytes> only_whether(net::uv::Done<core::Unit> done) {
 void ServerCalls::claim(const core::AllocId& alloc, const std::string& volume,
                         net::uv::Done<api::ClaimedCsiVolume> done) {
   link_.ask(api::ClaimCsiVolume{.node = {}, .secret_id = {}, .alloc = alloc, .volume = volume}, kClaimTime,
-            [done = std::move(done)](const core::Result<core::Bytes>& body) {
+            [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
               done(net::rpc::decoded<api::ClaimedCsiVolume>(body));
             });
 }
@@ -43,7 +43,7 @@ void ServerCalls::release(const core::AllocId& alloc, const std::string& ns, con
 void ServerCalls::fetch_work(core::Index seen, net::uv::Done<api::FetchedCsiWork> done) {
   const api::FetchCsiWork request{.node = {}, .secret_id = {}, .min_index = seen};
   link_.ask(request, request.wait + kFetchGrace,
-            [done = std::move(done)](const core::Result<core::Bytes>& body) {
+            [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
               done(net::rpc::decoded<api::FetchedCsiWork>(body));
             });
 }

@@ -113,7 +113,7 @@ void KeptContainers::begin(core::CallId call, const core::model::FindObsoleteCon
 
 void KeptContainers::begin(core::CallId call, const ContainerTracker::Remove& request) {
   const KeptDirectory kept{state_dir_, request.container};
-  const net::uv::Done<core::Unit> reply =
+  net::uv::Done<core::Unit> reply =
       [log = log_, name = kept.record.name,
        answer = machine_.reply_to<ContainerTracker::Replied>(call)](const core::Status& removed) mutable {
         if (!removed.ok())
@@ -121,16 +121,17 @@ void KeptContainers::begin(core::CallId call, const ContainerTracker::Remove& re
               {"error", removed.error()});
         answer(removed);
       };
-  auto remove_files = lifetime_.guard([this, kept, reply](const core::Status& removed) {
-    if (!removed.ok()) return reply(removed);
-    removals_.submit([kept] { return remove_kept_directory(kept); }, reply);
-  });
+  auto remove_files =
+      lifetime_.guard([this, kept, reply = std::move(reply)](const core::Status& removed) mutable {
+        if (!removed.ok()) return reply(removed);
+        removals_.submit([kept] { return remove_kept_directory(kept); }, std::move(reply));
+      });
   const auto remover = removers_.find(kept.record.engine);
   if (remover == removers_.end() && !kept.record.engine.empty())
     LOG(log_, warn, "an obsolete container is left to an engine that this node no longer has",
         {"container", kept.record.name}, {"engine", kept.record.engine});
   remover == removers_.end() ? remove_files(core::ok_status())
-                             : remover->second(kept.record.name, remove_files);
+                             : remover->second(kept.record.name, std::move(remove_files));
 }
 
 }  // namespace agent::client

@@ -115,12 +115,14 @@ void Leaving::drained(bool whole) {
 // After a drain the node is ineligible. Unless an operator had made it so before, it becomes eligible again
 // and gets work when it returns; while it is down nothing is placed on it.
 void Leaving::end(core::Status down) {
-  const auto tell = std::exchange(done_, nullptr);
+  auto tell = std::exchange(done_, nullptr);
   if (!drain_ || !down.ok()) return tell(std::move(down));
   gateway_.command(
       core::server::DrainNode{
           .node = node_, .drain = std::nullopt, .mark_eligible = was_eligible_, .secret_id = secret_},
-      lifetime_.guard([tell](const core::Result<core::server::Answer>&) { tell(core::Unit{}); }));
+      lifetime_.guard([tell = std::move(tell)](const core::Result<core::server::Answer>&) mutable {
+        tell(core::Unit{});
+      }));
 }
 
 }  // namespace agent::client

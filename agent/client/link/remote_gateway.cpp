@@ -57,7 +57,7 @@ void RemoteGateway::command_from(const core::model::Origin& origin, cs::Command 
   auto [method, body] = cs::to_wire(command);
   if (method == cs::RegisterJob::kMethod) body = cs::with_own_level(std::move(body));
   call(method, core::model::with_origin(std::move(body), origin), false,
-       [done = std::move(done)](core::Result<core::Bytes> answer) {
+       [done = std::move(done)](core::Result<core::Bytes> answer) mutable {
          done(net::rpc::decoded<cs::Answer>(answer));
        });
 }
@@ -73,26 +73,27 @@ void RemoteGateway::query(cs::Query query, net::uv::Done<cs::QueryAnswer> done) 
   query.sender.secret_id = secret_;
   const auto cancellation = std::exchange(query.cancellation, nullptr);
   const auto wire = cs::to_wire(query);
+  const net::uv::SharedDone answer(std::move(done));  // the cancellation races with the servers
   const auto id =
       call(cs::Query::kMethod, core::to_compact_json(wire), true,
-           lifetime_.guard([this, blocks, cancellation, done](const core::Result<core::Bytes>& body) {
+           lifetime_.guard([this, blocks, cancellation, answer](const core::Result<core::Bytes>& body) {
              blocking_ -= blocks;
              if (cancellation) cancellation->on_cancel({});
-             done(answer_in(body));
+             answer(answer_in(body));
            }));
   if (id == 0 || !cancellation) return;
   query.min_index = 0;
-  cancellation->on_cancel(lifetime_.guard(
-      [this, id, blocks, at_once = std::move(query), done = std::move(done)](cs::Cancellation::Mode mode) {
+  cancellation->on_cancel(
+      lifetime_.guard([this, id, blocks, at_once = std::move(query), answer](cs::Cancellation::Mode mode) {
         pool_.cancel(id);
         blocking_ -= blocks;
-        if (mode == cs::Cancellation::Mode::answer_now) this->query(at_once, done);
+        if (mode == cs::Cancellation::Mode::answer_now) this->query(at_once, answer);
       }));
 }
 
 void RemoteGateway::leader(bool stale, net::uv::Done<std::string> done) {
   call(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{stale}), true,
-       [done = std::move(done)](core::Result<core::Bytes> body) {
+       [done = std::move(done)](core::Result<core::Bytes> body) mutable {
          auto status = net::rpc::decoded<cs::ClusterStatus>(body);
          if (!status.ok()) return done(status.error());
          done(std::move(status->leader));
@@ -127,7 +128,7 @@ void RemoteGateway::identify(std::string_view secret, net::uv::Done<core::acl::I
   cs::Query asked{cs::ResolveToken{secret.empty() || secret.find('.') != secret.npos
                                        ? std::string(secret)
                                        : net::secure::secret_digest(secret)}};
-  query(std::move(asked), [done = std::move(done)](const core::Result<cs::QueryAnswer>& answer) {
+  query(std::move(asked), [done = std::move(done)](const core::Result<cs::QueryAnswer>& answer) mutable {
     if (!answer.ok()) return done(answer.error());
     const auto report = core::from_json<core::acl::Report>(answer->json ? *answer->json : "");
     if (!report.ok()) return done(report.error());
@@ -137,7 +138,7 @@ void RemoteGateway::identify(std::string_view secret, net::uv::Done<core::acl::I
 
 void RemoteGateway::peers(net::uv::Done<std::vector<std::string>> done) {
   call(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{true}), true,
-       [done = std::move(done)](core::Result<core::Bytes> body) {
+       [done = std::move(done)](core::Result<core::Bytes> body) mutable {
          auto status = net::rpc::decoded<cs::ClusterStatus>(body);
          if (!status.ok()) return done(status.error());
          done(std::move(status->peers));

@@ -72,7 +72,7 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
       vetted_for_(home_.id()),
       pool_(loop,
             pool_options(region, std::move(credentials), std::move(tls), dispatcher_,
-                         [this](net::rpc::Connection& server, const auto& done) { vet(server, done); }),
+                         [this](net::rpc::Connection& server, auto done) { vet(server, std::move(done)); }),
             rng),
       rounds_(loop, pool_, rng_.fork(), logger) {
   dispatcher_.on_notice(cs::kServersNotice, net::rpc::kServers,
@@ -87,7 +87,7 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
                             loop_.defer(lifetime_.guard([this] { tell_(cc::MachineRemoved{}); }));
                         });
   names_.on_known([this] {
-    for (const auto& send_now : std::exchange(unsent_, {})) send_now();
+    for (auto& send_now : std::exchange(unsent_, {})) send_now();
   });
   pool_.on_failed([this](const net::uv::Address& server, const core::Error& error) {
     if (!rounds_.asking() && server == rounds_.in_use() && error.code != core::Errc::busy &&
@@ -98,10 +98,10 @@ ServerLink::ServerLink(net::uv::Loop& loop, std::string region,
 
 // Asks a new server for its cluster. A lost connection is returned as an error. After any other failure or an
 // unreadable answer, the server counts as one without a cluster.
-void ServerLink::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+void ServerLink::vet(net::rpc::Connection& server, net::uv::Done<core::Unit> done) {
   // The connection calls back only while it exists.
   server.request(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{true}), kRequestTimeout,
-                 [this, done, &server](const core::Result<core::Bytes>& body) {
+                 [this, done = std::move(done), &server](const core::Result<core::Bytes>& body) mutable {
                    if (!body.ok() && cs::unanswered(body.error().code)) return done(body.error());
                    const auto said = net::rpc::decoded<cs::ClusterStatus>(body);
                    auto cluster = said.ok() ? *said : cs::ClusterStatus{};
@@ -110,17 +110,18 @@ void ServerLink::vet(net::rpc::Connection& server, const net::uv::Done<core::Uni
                    look_home();
                    if (fit.ok()) learn(cluster, server.peer().address);
                    if (fit.ok() || cluster.cluster_id.empty() || !rounds_.lost()) return done(fit);
-                   ask_for_node(server, cluster, fit.error(), done);
+                   ask_for_node(server, cluster, fit.error(), std::move(done));
                  });
 }
 
 // A replacement cluster keeps its own id if new nodes joined it before the snapshot was restored. It is ours
 // all the same if it knows this node with its secret, while no server with the old id answers.
 void ServerLink::ask_for_node(net::rpc::Connection& server, const cs::ClusterStatus& cluster,
-                              const core::Error& refusal, const net::uv::Done<core::Unit>& done) {
+                              const core::Error& refusal, net::uv::Done<core::Unit> done) {
   const cs::FetchAllocs nothing{.node = node_.id, .secret_id = node_.secret_id, .allocs = {}};
   server.request(cs::FetchAllocs::kMethod, core::to_compact_json(nothing), kRequestTimeout,
-                 [=, this, address = server.peer().address](const core::Result<core::Bytes>& known) {
+                 [=, this, address = server.peer().address,
+                  done = std::move(done)](const core::Result<core::Bytes>& known) mutable {
                    if (!known.ok() || !rounds_.lost()) return done(refusal);
                    home_.move_to(cluster.cluster_id);
                    look_home();
@@ -230,11 +231,14 @@ void ServerLink::call(const Request& request, net::uv::Done<core::Bytes> done) {
 
 void ServerLink::ask(std::uint16_t method, core::Bytes body, core::Duration timeout,
                      net::uv::Done<core::Bytes> done) {
-  if (duplicate_) return loop_.defer(lifetime_.guard([error = *duplicate_, done] { done(error); }));
+  if (duplicate_)
+    return loop_.defer(
+        lifetime_.guard([error = *duplicate_, done = std::move(done)]() mutable { done(error); }));
   if (names_.looking())
-    return unsent_.push_back([this, method, body = std::move(body), timeout, done = std::move(done)] {
-      ask(method, body, timeout, done);
-    });
+    return unsent_.push_back(
+        [this, method, body = std::move(body), timeout, done = std::move(done)]() mutable {
+          ask(method, body, timeout, std::move(done));
+        });
   pool_.request(servers(), method, std::move(body), {.timeout = timeout, .repeatable = true},
                 std::move(done));
 }
@@ -242,7 +246,7 @@ void ServerLink::ask(std::uint16_t method, core::Bytes body, core::Duration time
 void ServerLink::sign(std::vector<cs::IdentityWanted> identities, net::uv::Done<cs::SignedIdentities> done) {
   call(
       cs::SignIdentities{.node = node_.id, .secret_id = node_.secret_id, .identities = std::move(identities)},
-      [done = std::move(done)](const core::Result<core::Bytes>& body) {
+      [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
         done(net::rpc::decoded<cs::SignedIdentities>(body));
       });
 }
@@ -251,7 +255,7 @@ void ServerLink::derive(const cc::TaskId& task, net::uv::Done<core::vault::Grant
   call(
       cs::DeriveVaultToken{
           .node = node_.id, .secret_id = node_.secret_id, .alloc = task.alloc, .task = task.task},
-      [done = std::move(done)](const core::Result<core::Bytes>& body) {
+      [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
         done(net::rpc::decoded<core::vault::Grant>(body));
       });
 }
@@ -285,13 +289,14 @@ void ServerLink::send(const cc::Request& request) {
 template <class Request>
 void ServerLink::report_life(const Request& request, net::uv::Done<cs::Answer> done) {
   if (names_.looking())
-    return unsent_.push_back([this, request, done = std::move(done)] { report_life(request, done); });
+    return unsent_.push_back(
+        [this, request, done = std::move(done)]() mutable { report_life(request, std::move(done)); });
   rounds_.begin({.servers = candidates(),
                  .method = Request::kMethod,
                  .body = core::to_compact_json(request),
                  .ttl = ttl_,
                  .grace = has_leases_ ? core::Duration() : grace_},
-                [this, done = std::move(done)](const ServerRounds::Outcome& outcome) {
+                [this, done = std::move(done)](const ServerRounds::Outcome& outcome) mutable {
                   if (outcome.server) settle(*outcome.server);
                   auto answer = net::rpc::decoded<cs::Answer>(outcome.body);
                   if (answer.ok()) {
@@ -402,7 +407,7 @@ void ServerLink::mark_down(net::uv::Done<core::Unit> done) {
                             .secret_id = node_.secret_id,
                             .status = core::model::NodeStatus::down,
                             .instance = core::model::instance_of(node_)},
-       [done = std::move(done)](core::Result<core::Bytes> body) {
+       [done = std::move(done)](core::Result<core::Bytes> body) mutable {
          if (body.ok())
            done(core::Unit{});
          else

@@ -122,9 +122,9 @@ class ServerLink {
   void on(const core::client::Fetch& request);
   void on(const core::client::Report& report);
 
-  void vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done);
+  void vet(net::rpc::Connection& server, net::uv::Done<core::Unit> done);
   void ask_for_node(net::rpc::Connection& server, const core::server::ClusterStatus& cluster,
-                    const core::Error& refusal, const net::uv::Done<core::Unit>& done);
+                    const core::Error& refusal, net::uv::Done<core::Unit> done);
   void joined(const std::string& cluster);
   void look_home();
   void replace(std::vector<net::uv::Address> before);
@@ -146,7 +146,7 @@ class ServerLink {
   std::vector<net::uv::Address> replaced_;  // used until one of the servers that replace them has answered
   core::Duration ttl_{}, grace_{};          // of the last heartbeat
   bool has_leases_ = false;
-  std::vector<std::function<void()>> unsent_;  // requests to send once an address is known
+  std::vector<std::move_only_function<void()>> unsent_;  // requests to send once an address is known
   unsigned holds_ = 0;
   std::vector<core::client::Request> held_;
   HomeCluster home_;

@@ -51,12 +51,12 @@ core::Status ServerNames::set(const std::vector<std::string>& texts) {
 
 void ServerNames::change(const std::vector<std::string>& texts, net::uv::Done<core::Unit> done) {
   const auto answer = [this](net::uv::Done<core::Unit> to, core::Status status) {
-    loop_.defer([to = std::move(to), status = std::move(status)] { to(status); });
+    loop_.defer([to = std::move(to), status = std::move(status)]() mutable { to(status); });
   };
   auto names = read(texts);
   if (!names.ok()) return answer(std::move(done), std::move(names).error());
   if (change_)
-    answer(std::exchange(change_, std::nullopt)->done,
+    answer(std::move(std::exchange(change_, std::nullopt)->done),
            core::Error{core::Errc::conflict,
                        "the list of servers was replaced by a newer one during the lookup"});
   if (names->empty()) {

@@ -30,7 +30,7 @@ class ServerRounds {
     std::optional<net::uv::Address> server;  // none if no server has reached a leader
     core::client::ServerChoice::Verdict verdict;
   };
-  using Ended = std::function<void(const Outcome&)>;
+  using Ended = std::move_only_function<void(const Outcome&)>;
 
   // `pool` must outlive the object.
   ServerRounds(net::uv::Loop& loop, net::rpc::ClientPool& pool, core::Rng rng, core::Logger logger);

@@ -316,7 +316,7 @@ void Firewall::carry_out(Reconciler::Output& out) {
   if (out.action) act(std::move(*out.action));
   report(machine_->machine().fault());
   for (const auto& answer : out.answers) {
-    const auto done = std::move(waiting_.extract(answer.ticket).mapped());
+    auto done = std::move(waiting_.extract(answer.ticket).mapped());
     done(answer.status.ok() ? answer.status
                             : core::within("apply the firewall rules", answer.status.error()));
   }

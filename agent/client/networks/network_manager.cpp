@@ -78,33 +78,36 @@ void NetworkManager::remove_beside(const core::AllocId& alloc) {
   warn_if_failed(submitted);
 }
 
-void NetworkManager::connect_after_removals(const core::AllocId& alloc, std::function<void()> connect,
-                                            const net::uv::Done<core::Unit>& done) {
-  const auto submitted = remover_->submit(
-      [] { return core::ok_status(); },
-      lifetime_.guard([this, alloc, connect = std::move(connect), done](const core::Status&) {
-        may_have_one_.contains(alloc) ? connect() : done(core::ok_status());
-      }));
-  if (!submitted.ok()) loop_.defer(lifetime_.guard([done, submitted] { done(submitted); }));
+void NetworkManager::connect_after_removals(const core::AllocId& alloc,
+                                            std::function<void(net::uv::Done<core::Unit>)> connect,
+                                            net::uv::Done<core::Unit> done) {
+  remover_->submit_or_defer([] { return core::ok_status(); },
+                            lifetime_.guard([this, alloc, connect = std::move(connect),
+                                             done = std::move(done)](const core::Status& waited) mutable {
+                              waited.ok() && may_have_one_.contains(alloc) ? connect(std::move(done))
+                                                                           : done(waited);
+                            }));
 }
 
 void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::model::Node& node,
                              const std::string& region, net::uv::Done<core::Unit> done) {
   if (!alloc->shared->networks.front().in_cluster() || !cluster_.ask)
     return connect(alloc, node, region, {}, std::move(done));
-  cluster_.ask(alloc->id, lifetime_.guard([=, this](const core::Result<JoinCluster>& join) {
-    join.ok() ? connect(alloc, node, region, *join, done) : done(join.error());
-  }));
+  cluster_.ask(
+      alloc->id,
+      lifetime_.guard([=, this, done = std::move(done)](const core::Result<JoinCluster>& join) mutable {
+        join.ok() ? connect(alloc, node, region, *join, std::move(done)) : done(join.error());
+      }));
 }
 
 void NetworkManager::attach(const core::AllocId& alloc, const std::optional<fw::Endpoint>& endpoint,
-                            const net::uv::Done<core::Unit>& done) {
+                            net::uv::Done<core::Unit> done) {
   auto* firewall = networks_->firewall();
   if (firewall == nullptr || !may_have_one_.contains(alloc)) return done(core::ok_status());
   // A group of release 0.3 keeps the rules of its plugins on a node without nft.
   if (endpoint && endpoint->needs_table() && endpoint->origin != fw::Endpoint::Origin::inherited)
     guarded_.insert(alloc);
-  firewall->attach(endpoint, done);
+  firewall->attach(endpoint, std::move(done));
 }
 
 std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, const SetupOutlets& outlets) {
@@ -112,7 +115,7 @@ std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, c
   const bool missing = asks_for_network(*spec.alloc) && find(spec.id.alloc) == nullptr;
   if (!missing && !guarded_.contains(spec.id.alloc)) return spec.await_launch(go);
   auto step = std::make_unique<NetworkCheck>();
-  const net::uv::Done<core::Unit> checked =
+  net::uv::Done<core::Unit> checked =
       step->lifetime.guard([check = step.get(), await_launch = spec.await_launch, done = outlets.done, go,
                             missing](const core::Status& status) {
         if (!status.ok()) return done(SetupFailure{status.error(), !missing});
@@ -120,7 +123,7 @@ std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, c
         if (!check->launch) go();
       });
   if (missing) {
-    loop_.defer([checked] {
+    loop_.defer([checked = std::move(checked)]() mutable {
       checked(core::Error{core::Errc::unavailable, "the group's network is not set up"});
     });
     return step;
@@ -128,7 +131,7 @@ std::unique_ptr<SetupStep> NetworkManager::before_launch(const TaskSpec& spec, c
   // The group's own endpoint is known, and would be answered at once. One without ports adds no rule, and is
   // answered when the whole table is in the kernel.
   const fw::Endpoint empty{"check", fw::Endpoint::Origin::closed_host};
-  networks_->firewall()->attach(empty, checked);
+  networks_->firewall()->attach(empty, std::move(checked));
   networks_->firewall()->detach(empty.id);
   return step;
 }
@@ -154,7 +157,8 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
                              const std::string& region, const JoinCluster& join,
                              net::uv::Done<core::Unit> done) {
   const auto fail = [&](core::Error error) {
-    loop_.defer(lifetime_.guard([done, error = std::move(error)] { done(error); }));
+    loop_.defer(
+        lifetime_.guard([done = std::move(done), error = std::move(error)]() mutable { done(error); }));
   };
   if (!networks_) return fail({core::Errc::unsupported, "this node cannot create group networks"});
   const auto& network = alloc->shared->networks.front();
@@ -180,18 +184,16 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
   auto told = std::make_shared<core::model::Allocation>(*alloc);  // plugin arguments may contain variables
   told->shared.change([&](auto& shared) { shared.networks.front().cni = env.replace(network.cni); });
   may_have_one_.insert(alloc->id);
-  without_plugins_.erase(alloc->id);  // its removal must follow this setup
-  std::function<void()> again;        // set only while networks are being removed
-  if (!removing_.empty()) again = [=, this] { connect(alloc, node, region, join, done); };
-  if (removing_.contains(alloc->id)) return connect_after_removals(alloc->id, again, done);
+  without_plugins_.erase(alloc->id);                     // its removal must follow this setup
+  std::function<void(net::uv::Done<core::Unit>)> again;  // set only while networks are being removed
+  if (!removing_.empty())
+    again = [=, this](net::uv::Done<core::Unit> then) {
+      connect(alloc, node, region, join, std::move(then));
+    };
+  if (removing_.contains(alloc->id)) return connect_after_removals(alloc->id, again, std::move(done));
   const auto redirect = core::client::services::traffic_redirect(*alloc, node);
-  const net::uv::Done<core::Unit> finish =
-      lifetime_.guard([this, id = alloc->id, made, done](const core::Status& connected) {
-        if (connected.ok() && may_have_one_.contains(id)) connected_[id] = *made;
-        done(connected);
-      });
   using Wired = core::Result<std::optional<fw::Endpoint>>;
-  const auto submitted = worker().submit(
+  worker().submit_or_defer(
       [networks = networks_, told, region, made, join, redirect]() -> Wired {
         TRY(*made, networks->set_up(*told, region, *made, redirect, join));
         const auto& own = told->shared->networks.front();
@@ -199,24 +201,28 @@ void NetworkManager::connect(const core::model::AllocPtr& alloc, const core::mod
         TRY(auto endpoint, networks->required_endpoint(told->id.text));
         return std::optional(std::move(endpoint));
       },
-      lifetime_.guard(
-          [this, id = alloc->id, finish, again, done, redirects = redirect.has_value()](const Wired& wired) {
-            // The networks that are being removed may have had the last addresses of the subnet.
-            if (!wired.ok() && wired.error().code == core::Errc::no_space && again)
-              return connect_after_removals(id, again, done);
-            if (!wired.ok()) return finish(core::Status(wired.error()));
-            const auto& endpoint = *wired;
-            if (!redirects && !has_plugins(endpoint) && may_have_one_.contains(id))
-              without_plugins_.insert(id);
-            if (!endpoint || endpoint->origin != fw::Endpoint::Origin::cluster || !cluster_.joined)
-              return attach(id, endpoint, finish);
-            cluster_.joined(
-                id, endpoint->address.ipv4,
-                lifetime_.guard([this, id, endpoint, finish](const core::Result<JoinCluster>& joined) {
-                  joined.ok() ? attach(id, endpoint, finish) : finish(core::Status(joined.error()));
-                }));
-          }));
-  if (!submitted.ok()) fail(submitted.error());
+      lifetime_.guard([this, id = alloc->id, made, again, done = std::move(done),
+                       redirects = redirect.has_value()](const Wired& wired) mutable {
+        // The networks that are being removed may have had the last addresses of the subnet.
+        if (!wired.ok() && wired.error().code == core::Errc::no_space && again)
+          return connect_after_removals(id, again, std::move(done));
+        auto finish =
+            lifetime_.guard([this, id, made, done = std::move(done)](const core::Status& connected) mutable {
+              if (connected.ok() && may_have_one_.contains(id)) connected_[id] = *made;
+              done(connected);
+            });
+        if (!wired.ok()) return finish(core::Status(wired.error()));
+        const auto& endpoint = *wired;
+        if (!redirects && !has_plugins(endpoint) && may_have_one_.contains(id)) without_plugins_.insert(id);
+        if (!endpoint || endpoint->origin != fw::Endpoint::Origin::cluster || !cluster_.joined)
+          return attach(id, endpoint, std::move(finish));
+        cluster_.joined(id, endpoint->address.ipv4,
+                        lifetime_.guard([this, id, endpoint, finish = std::move(finish)](
+                                            const core::Result<JoinCluster>& joined) mutable {
+                          joined.ok() ? attach(id, endpoint, std::move(finish))
+                                      : finish(core::Status(joined.error()));
+                        }));
+      }));
 }
 
 const TaskNetwork* NetworkManager::find(const core::AllocId& alloc) const {

@@ -64,12 +64,13 @@ class NetworkManager {
   void connect(const core::model::AllocPtr& alloc, const core::model::Node& node, const std::string& region,
                const JoinCluster& join, net::uv::Done<core::Unit> done);
   void attach(const core::AllocId& alloc, const std::optional<fw::Endpoint>& endpoint,
-              const net::uv::Done<core::Unit>& done);
+              net::uv::Done<core::Unit> done);
   void detach(const core::AllocId& alloc);
   void warn_if_failed(const core::Status& removal);
   // Calls `connect` when `remover_` has done its present jobs, unless the allocation is released by then.
-  void connect_after_removals(const core::AllocId& alloc, std::function<void()> connect,
-                              const net::uv::Done<core::Unit>& done);
+  void connect_after_removals(const core::AllocId& alloc,
+                              std::function<void(net::uv::Done<core::Unit>)> connect,
+                              net::uv::Done<core::Unit> done);
   void remove(std::function<core::Status()> job);
   void remove_beside(const core::AllocId& alloc);
 

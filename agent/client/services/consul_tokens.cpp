@@ -90,24 +90,26 @@ void ConsulTokens::carry_out(Machine::Output& out) {
     std::visit([&](const auto& request) { start(request, machine_.reply_to<Machine::Replied>(call.id)); },
                call.request);
   for (const auto& answer : out.tokens)
-    loop_.defer(lifetime_.guard(
-        [done = waiting_.extract(answer.first).mapped(), token = answer.second] { done(token); }));
+    loop_.defer(lifetime_.guard([done = std::move(waiting_.extract(answer.first).mapped()),
+                                 token = answer.second]() mutable { done(token); }));
 }
 
-void ConsulTokens::start(const Machine::Sign& request, const Reply& reply) const {
+void ConsulTokens::start(const Machine::Sign& request, Reply reply) const {
   const auto& holder = request.holder;
   options_.sign(
       {holder.task.alloc, holder.task.task, holder.identity},
-      [reply](const core::Result<core::server::SignedIdentities>& answer) { reply(identity_in(answer)); });
+      [reply = std::move(reply)](const core::Result<core::server::SignedIdentities>& answer) mutable {
+        reply(identity_in(answer));
+      });
 }
 
-void ConsulTokens::start(const Machine::LogIn& request, const Reply& reply) {
+void ConsulTokens::start(const Machine::LogIn& request, Reply reply) {
   const auto& method = request.holder.identity == core::model::kConsulIdentity ? options_.task_method
                                                                                : options_.service_method;
   const std::map<std::string, std::string> login{{"AuthMethod", method}, {"BearerToken", request.jwt}};
   consul_.send(
       net::http::Method::post, "/v1/acl/login", core::to_json(login),
-      [reply, method](const core::Result<core::Bytes>& answer) {
+      [reply = std::move(reply), method](const core::Result<core::Bytes>& answer) mutable {
         if (answer.ok()) return reply(token_in(answer));
         reply(token_in(core::within("cannot log in to Consul with auth method " + core::quoted(method),
                                     answer.error())));
@@ -115,12 +117,14 @@ void ConsulTokens::start(const Machine::LogIn& request, const Reply& reply) {
       "");
 }
 
-void ConsulTokens::start(const Machine::Create& request, const Reply& reply) {
+void ConsulTokens::start(const Machine::Create& request, Reply reply) {
   consul_.put("/v1/acl/token", token_request(request.proxy, request.service),
-              [reply](const core::Result<core::Bytes>& answer) { reply(token_in(answer)); });
+              [reply = std::move(reply)](const core::Result<core::Bytes>& answer) mutable {
+                reply(token_in(answer));
+              });
 }
 
-void ConsulTokens::start(const Machine::Store& request, const Reply& reply) const {
+void ConsulTokens::start(const Machine::Store& request, Reply reply) const {
   auto stored = posix::make_directories(options_.directory, 0700);
   if (stored.ok())
     stored =
@@ -128,9 +132,9 @@ void ConsulTokens::start(const Machine::Store& request, const Reply& reply) cons
   stored.ok() ? reply(TokenResponse()) : reply(stored.error());
 }
 
-void ConsulTokens::start(const Machine::Revoke& request, const Reply& reply) {
+void ConsulTokens::start(const Machine::Revoke& request, Reply reply) {
   const auto& record = request.record;
-  const auto answered = [reply](const core::Result<core::Bytes>& answer) {
+  auto answered = [reply = std::move(reply)](const core::Result<core::Bytes>& answer) mutable {
     const bool gone = answer.ok() || answer.error().code == core::Errc::not_found ||
                       says(answer.error(), "Cannot find token") ||
                       discovery::is_unknown_token(answer.error());
@@ -138,9 +142,9 @@ void ConsulTokens::start(const Machine::Revoke& request, const Reply& reply) {
   };
   if (record.identity.empty())
     consul_.send(net::http::Method::delete_, "/v1/acl/token/" + net::http::percent_encode(record.accessor),
-                 {}, answered);
+                 {}, std::move(answered));
   else
-    consul_.send(net::http::Method::post, "/v1/acl/logout", {}, answered, record.secret);
+    consul_.send(net::http::Method::post, "/v1/acl/logout", {}, std::move(answered), record.secret);
 }
 
 }  // namespace agent::client::services

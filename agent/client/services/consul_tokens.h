@@ -50,11 +50,11 @@ class ConsulTokens {
 
   void ask(For kind, const core::client::TaskId& task, const std::string& service, Done done);
   void carry_out(Machine::Output& out);
-  void start(const Machine::Sign& request, const Reply& reply) const;
-  void start(const Machine::LogIn& request, const Reply& reply);
-  void start(const Machine::Create& request, const Reply& reply);
-  void start(const Machine::Store& request, const Reply& reply) const;
-  void start(const Machine::Revoke& request, const Reply& reply);
+  void start(const Machine::Sign& request, Reply reply) const;
+  void start(const Machine::LogIn& request, Reply reply);
+  void start(const Machine::Create& request, Reply reply);
+  void start(const Machine::Store& request, Reply reply) const;
+  void start(const Machine::Revoke& request, Reply reply);
 
   net::uv::Loop& loop_;
   Options options_;

@@ -69,13 +69,13 @@ void ServiceDriver::carry_out(Output& out) {
 }
 
 void ServiceDriver::start(core::CallId call, CallConsul& request) {
-  const net::uv::Done<core::Bytes> done = machine_.reply_to<Replied>(call);
-  const auto send = [this, request, done](const core::Result<std::string>& token) {
+  net::uv::Done<core::Bytes> done = machine_.reply_to<Replied>(call);
+  auto send = [this, request, done = std::move(done)](const core::Result<std::string>& token) mutable {
     if (!token.ok()) return done(token.error());
     consul_->send(
         request.put ? net::http::Method::put : net::http::Method::get, request.target,
         request.put.value_or(""),
-        [this, done, token = *token](const core::Result<core::Bytes>& answer) {
+        [this, done = std::move(done), token = *token](const core::Result<core::Bytes>& answer) mutable {
           if (!token.empty() && !answer.ok() && discovery::is_unknown_token(answer.error()))
             tokens_->lost(token);
           done(answer);
@@ -83,7 +83,7 @@ void ServiceDriver::start(core::CallId call, CallConsul& request) {
         token->empty() ? std::nullopt : std::optional(*token));
   };
   if (tokens_ == nullptr || request.service.empty()) return send(std::string());
-  tokens_->of_service(request.owner, request.service, lifetime_.guard(send));
+  tokens_->of_service(request.owner, request.service, lifetime_.guard(std::move(send)));
 }
 
 void ServiceDriver::start(core::CallId call, UpdateCatalog& request) {
@@ -107,7 +107,7 @@ void ServiceDriver::start(core::CallId call, RunCheck& request) {
       },
       [this, call](CheckOutcome outcome) {
         // The probe is still executing this callback.
-        loop_.defer([over = std::shared_ptr<Probe>(std::move(probes_.extract(call).mapped()))] {});
+        loop_.defer([over = probes_.extract(call)] {});
         machine_.tell(Replied{call, Response(std::move(outcome))});
       },
       &tls_);

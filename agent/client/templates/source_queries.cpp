@@ -27,7 +27,7 @@ SourceQueries::SourceQueries(net::uv::Loop& loop, const config::Config& config, 
       http_(loop) {}
 
 SourceQueries::Cancel SourceQueries::refuse(core::Error error, Done done) {
-  loop_.defer([done = std::move(done), error = std::move(error)] { done(error); });
+  loop_.defer([done = std::move(done), error = std::move(error)]() mutable { done(error); });
   return [] {};
 }
 
@@ -43,9 +43,10 @@ SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource
     query->sender.node = node.id;
     query->sender.secret_id = node.secret_id;
     const auto cancellation = query->cancellation = std::make_shared<core::server::Cancellation>();
-    servers_.query(std::move(*query), [&loop = loop_, need,
-                                       done](const core::Result<core::server::QueryAnswer>& answer) {
-      if (!answer.ok()) return loop.defer([done, error = answer.error()] { done(error); });
+    servers_.query(std::move(*query), [&loop = loop_, need, done = std::move(done)](
+                                          const core::Result<core::server::QueryAnswer>& answer) mutable {
+      if (!answer.ok())
+        return loop.defer([done = std::move(done), error = answer.error()]() mutable { done(error); });
       auto value = cluster_answer(need, answer->json.get());
       value.ok() ? done(SourceData{std::move(*value), answer->index.value}) : done(value.error());
     });
@@ -64,10 +65,11 @@ SourceQueries::Cancel SourceQueries::send(const core::client::hooks::QuerySource
                               .timeout = wait_ + kQueryWaitSlack};
   const auto server = net::http::route_by_proxy(loop_, consul_->where, request, ::getenv);
   if (!server.ok()) return refuse(server.error(), std::move(done));
-  const auto call = http_.send(
-      *server, std::move(request), [need, done](const core::Result<net::http::Response>& response) {
-        response.ok() ? done(consul_answer(need, *response)) : done(response.error());
-      });
+  const auto call =
+      http_.send(*server, std::move(request),
+                 [need, done = std::move(done)](const core::Result<net::http::Response>& response) mutable {
+                   response.ok() ? done(consul_answer(need, *response)) : done(response.error());
+                 });
   return [this, call] { http_.cancel(call); };
 }
 

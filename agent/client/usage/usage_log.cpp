@@ -39,9 +39,8 @@ void UsageLog::write(std::vector<core::usage::Sample> samples, std::vector<core:
 }
 
 void UsageLog::read(core::usage::Question question, net::uv::Done<core::usage::Report> done) {
-  const auto submitted =
-      disk_.submit([file = file_, question = std::move(question)] { return file->db.read(question); }, done);
-  if (!submitted.ok()) done(submitted.error());
+  disk_.submit_or_refuse([file = file_, question = std::move(question)] { return file->db.read(question); },
+                         std::move(done));
 }
 
 }  // namespace agent::client

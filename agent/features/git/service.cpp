@@ -18,10 +18,10 @@ class GitService final : public FeatureService {
  public:
   explicit GitService(ServerDriver& driver) : driver_(driver) {}
 
-  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+  bool answer(std::uint16_t method, core::ByteView body, net::uv::Done<core::Bytes>& done) override {
     if (method != ListBuildCaches::kMethod) return false;
     answer_from_current_state<ListBuildCaches>(
-        driver_, body, done, [](const core::model::StateView& view, const ListBuildCaches&) {
+        driver_, body, std::move(done), [](const core::model::StateView& view, const ListBuildCaches&) {
           return core::Result<core::Bytes>(core::to_json(core::server::build_caches_in_use(view)));
         });
     return true;

@@ -65,8 +65,10 @@ cm::Host with_disk(cm::Host host, const std::string& folder, const Programs& pro
 }
 
 template <class T>
-net::uv::Done<T> only_status(const net::uv::Done<core::Unit>& done) {
-  return [done](const core::Result<T>& answer) { answer.ok() ? done(core::Unit{}) : done(answer.error()); };
+net::uv::Done<T> only_status(net::uv::Done<core::Unit> done) {
+  return [done = std::move(done)](const core::Result<T>& answer) mutable {
+    answer.ok() ? done(core::Unit{}) : done(answer.error());
+  };
 }
 
 // A server that is restarting or busy is no reason to give the upgrade up.
@@ -101,12 +103,12 @@ MaintenanceRole::MaintenanceRole(const AgentParts& parts, const core::Logger& lo
 }
 
 template <class Work, class T>
-void MaintenanceRole::in_worker(Work work, const Done<T>& done) {
+void MaintenanceRole::in_worker(Work work, Done<T> done) {
   if (!worker_) worker_.emplace(parts_.loop, net::uv::Worker::Options{.name = "maintenance"});
-  if (const auto begun = worker_->submit(std::move(work), done); !begun.ok()) done(begun.error());
+  worker_->submit_or_refuse(std::move(work), std::move(done));
 }
 
-void MaintenanceRole::start(const Maintainer::Observe&, const Done<cm::Host>& done) {
+void MaintenanceRole::start(const Maintainer::Observe&, Done<cm::Host> done) {
   reap_inherited_children();
   cm::Host host{.allowed = is_allowed(), .announced = posix::exists(folder_ + "/" + cm::kAnnouncedFile)};
   if (!host.allowed && !host.announced && !is_on_trial_) return done(host);
@@ -120,7 +122,7 @@ void MaintenanceRole::start(const Maintainer::Observe&, const Done<cm::Host>& do
                 .obstacle = obstacle_};
   in_worker([host, folder = folder_,
              programs = programs_] { return core::Result<cm::Host>(with_disk(host, folder, programs)); },
-            done);
+            std::move(done));
 }
 
 bool MaintenanceRole::is_allowed() const { return posix::exists(folder_ + "/" + cm::kAllowedFile); }
@@ -134,77 +136,81 @@ void MaintenanceRole::delete_unused_uploads(const core::model::StateView& view) 
             Done<core::Unit>([](const core::Status&) {}));
 }
 
-void MaintenanceRole::start(const Maintainer::AskOrder&, const Done<cm::Order>& done) {
+void MaintenanceRole::start(const Maintainer::AskOrder&, Done<cm::Order> done) {
   if (parts_.server != nullptr)
-    return parts_.server->gateway().current_state(lifetime_.guard([this, done](const auto& view) {
-      if (!view.ok()) return done(view.error());
-      delete_unused_uploads(**view);
-      done(cm::order_for(**view, cm::MachineStatus::machine_id({}, parts_.server->id())));
-    }));
+    return parts_.server->gateway().current_state(
+        lifetime_.guard([this, done = std::move(done)](const auto& view) mutable {
+          if (!view.ok()) return done(view.error());
+          delete_unused_uploads(**view);
+          done(cm::order_for(**view, cm::MachineStatus::machine_id({}, parts_.server->id())));
+        }));
   const auto& node = parts_.client->node().node();
   const core::server::FetchMaintenanceOrder ask{node.id, node.secret_id};
   parts_.client->ask_servers(ask.kMethod, core::to_compact_json(ask),
-                             [done](const core::Result<core::Bytes>& body) {
+                             [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
                                done(body.ok() ? core::from_json<cm::Order>(*body) : body.error());
                              });
 }
 
-void MaintenanceRole::start(const Maintainer::Report& report, const Done<core::Unit>& done) {
+void MaintenanceRole::start(const Maintainer::Report& report, Done<core::Unit> done) {
   if (parts_.server != nullptr)
     return parts_.server->gateway().command(core::server::ReportServerMachine{report.status, report.allowed},
-                                            only_status<core::server::Answer>(done));
+                                            only_status<core::server::Answer>(std::move(done)));
   const auto& node = parts_.client->node().node();
   const core::server::ReportClientMachine command{node.id, node.secret_id, report.status, report.allowed};
-  parts_.client->ask_servers(command.kMethod, core::to_compact_json(command), only_status<core::Bytes>(done));
+  parts_.client->ask_servers(command.kMethod, core::to_compact_json(command),
+                             only_status<core::Bytes>(std::move(done)));
 }
 
-void MaintenanceRole::start(const Maintainer::NoteAnnounced& note, const Done<core::Unit>& done) {
+void MaintenanceRole::start(const Maintainer::NoteAnnounced& note, Done<core::Unit> done) {
   in_worker(
       [note, folder = folder_]() -> core::Status {
         if (note.announced) return posix::replace_file(folder, cm::kAnnouncedFile, "", true);
         const auto path = folder + "/" + cm::kAnnouncedFile;
         return ::unlink(path.c_str()) == 0 ? core::ok_status() : posix::failure("delete " + path);
       },
-      done);
+      std::move(done));
 }
 
-void MaintenanceRole::start(const Maintainer::Save& save, const Done<core::Unit>& done) {
+void MaintenanceRole::start(const Maintainer::Save& save, Done<core::Unit> done) {
   if (!save.journal.failure.empty())
     LOG(log_, warn, "an order of the servers has failed", {"error", save.journal.failure});
   in_worker([text = core::to_json(save.journal),
              folder = folder_] { return posix::replace_file(folder, kJournalFile, text, true); },
-            done);
+            std::move(done));
 }
 
-void MaintenanceRole::fetch_piece(const std::string& digest, std::uint64_t offset,
-                                  const Done<core::Bytes>& done) {
+void MaintenanceRole::fetch_piece(const std::string& digest, std::uint64_t offset, Done<core::Bytes> done) {
   if (parts_.server != nullptr)
     return in_worker([=, uploads = server::Uploads(
                              parts_.config.server.data_dir)] { return uploads.piece(digest, offset); },
-                     done);
+                     std::move(done));
   const auto& node = parts_.client->node().node();
   const core::server::FetchProgramPiece ask{node.id, node.secret_id, digest, offset};
-  parts_.client->ask_servers(ask.kMethod, core::to_compact_json(ask), done);
+  parts_.client->ask_servers(ask.kMethod, core::to_compact_json(ask), std::move(done));
 }
 
 void MaintenanceRole::fetch(const Maintainer::Prepare& prepare, std::uint64_t offset,
-                            const Done<std::string>& done) {
+                            Done<std::string> done) {
   if (offset >= prepare.file.bytes)
     return in_worker(
         [prepare, programs = programs_, files = parts_.config.files] {
           return programs.prepare(prepare.file, prepare.level, files);
         },
-        done);
-  fetch_piece(prepare.file.digest, offset, lifetime_.guard([=, this](core::Result<core::Bytes> piece) {
-    if (!piece.ok()) return done(as_passing(piece.error()));
-    if (piece->empty()) return done(core::Error{core::Errc::corrupt, "a server has only a part of the file"});
-    const Done<core::Unit> written = [=, this, next = offset + piece->size()](const core::Status& status) {
-      status.ok() ? fetch(prepare, next, done) : done(status.error());
-    };
-    in_worker([offset, programs = programs_,
-               bytes = std::move(*piece)] { return programs.add_piece(offset, bytes); },
-              written);
-  }));
+        std::move(done));
+  fetch_piece(prepare.file.digest, offset,
+              lifetime_.guard([=, this, done = std::move(done)](core::Result<core::Bytes> piece) mutable {
+                if (!piece.ok()) return done(as_passing(piece.error()));
+                if (piece->empty())
+                  return done(core::Error{core::Errc::corrupt, "a server has only a part of the file"});
+                Done<core::Unit> written = [=, this, next = offset + piece->size(),
+                                            done = std::move(done)](const core::Status& status) mutable {
+                  status.ok() ? fetch(prepare, next, std::move(done)) : done(status.error());
+                };
+                in_worker([offset, programs = programs_,
+                           bytes = std::move(*piece)] { return programs.add_piece(offset, bytes); },
+                          std::move(written));
+              }));
 }
 
 void MaintenanceRole::start(const Maintainer::Restart& restart, const Done<core::Unit>&) {
@@ -215,41 +221,42 @@ void MaintenanceRole::start(const Maintainer::Restart& restart, const Done<core:
                                 folder_ + "/" + kErrorsFile}] { parts_.replace_program(next); }));
 }
 
-void MaintenanceRole::start(const Maintainer::Install&, const Done<core::Unit>& done) {
-  const Done<core::Unit> installed = [this, done](const core::Status& status) {
+void MaintenanceRole::start(const Maintainer::Install&, Done<core::Unit> done) {
+  Done<core::Unit> installed = [this, done = std::move(done)](const core::Status& status) mutable {
     if (status.ok()) {
       if (std::exchange(is_on_trial_, false)) end_trial();
       LOG(log_, info, "the new program is installed", {"path", programs_.installed()});
     }
     done(status);
   };
-  in_worker([programs = programs_] { return programs.install(); }, installed);
+  in_worker([programs = programs_] { return programs.install(); }, std::move(installed));
 }
 
-void MaintenanceRole::start(const Maintainer::RestorePrevious&, const Done<core::Unit>& done) {
-  in_worker([programs = programs_] { return programs.restore_previous(); }, done);
+void MaintenanceRole::start(const Maintainer::RestorePrevious&, Done<core::Unit> done) {
+  in_worker([programs = programs_] { return programs.restore_previous(); }, std::move(done));
 }
 
-void MaintenanceRole::start(const Maintainer::DeletePrograms&, const Done<core::Unit>& done) {
-  in_worker([programs = programs_] { return programs.delete_others(); }, done);
+void MaintenanceRole::start(const Maintainer::DeletePrograms&, Done<core::Unit> done) {
+  in_worker([programs = programs_] { return programs.delete_others(); }, std::move(done));
 }
 
-void MaintenanceRole::start(const Maintainer::InstallPackage&, const Done<core::Unit>& done) {
-  in_worker([programs = programs_] { return programs.install_package(); }, done);
+void MaintenanceRole::start(const Maintainer::InstallPackage&, Done<core::Unit> done) {
+  in_worker([programs = programs_] { return programs.install_package(); }, std::move(done));
 }
 
-void MaintenanceRole::start(const Maintainer::CloseProxy& close, const Done<core::Unit>& done) {
+void MaintenanceRole::start(const Maintainer::CloseProxy& close, Done<core::Unit> done) {
   if (close.time == core::Duration::zero()) package_locks_.clear();  // no reboot comes
   if (parts_.client == nullptr) return done(core::Unit{});
-  client::close_proxy(parts_.client->node(), close.time, [done] { done(core::Unit{}); });
+  client::close_proxy(parts_.client->node(), close.time,
+                      [done = std::move(done)]() mutable { done(core::Unit{}); });
 }
 
-void MaintenanceRole::start(const Maintainer::Reboot&, const Done<core::Unit>& done) {
+void MaintenanceRole::start(const Maintainer::Reboot&, Done<core::Unit> done) {
   auto locks = lock_packages();
   if (!locks.ok()) return done(locks.error());
   package_locks_ = std::move(*locks);
   LOG(log_, warn, "rebooting this machine, as `nomad cluster reboot` has asked");
-  in_worker(reboot_machine, done);
+  in_worker(reboot_machine, std::move(done));
 }
 
 }  // namespace agent::maintenance

@@ -28,25 +28,27 @@ class MaintenanceRole final : public FeatureRole {
   template <class T>
   using Done = net::uv::Done<T>;
 
-  void start(const Maintainer::Observe&, const Done<core::maintenance::Host>& done);
-  void start(const Maintainer::AskOrder&, const Done<core::maintenance::Order>& done);
-  void start(const Maintainer::Report& report, const Done<core::Unit>& done);
-  void start(const Maintainer::NoteAnnounced& note, const Done<core::Unit>& done);
-  void start(const Maintainer::Save& save, const Done<core::Unit>& done);
-  void start(const Maintainer::Prepare& prepare, const Done<std::string>& done) { fetch(prepare, 0, done); }
+  void start(const Maintainer::Observe&, Done<core::maintenance::Host> done);
+  void start(const Maintainer::AskOrder&, Done<core::maintenance::Order> done);
+  void start(const Maintainer::Report& report, Done<core::Unit> done);
+  void start(const Maintainer::NoteAnnounced& note, Done<core::Unit> done);
+  void start(const Maintainer::Save& save, Done<core::Unit> done);
+  void start(const Maintainer::Prepare& prepare, Done<std::string> done) {
+    fetch(prepare, 0, std::move(done));
+  }
   void start(const Maintainer::Restart& restart, const Done<core::Unit>& done);
-  void start(const Maintainer::Install&, const Done<core::Unit>& done);
-  void start(const Maintainer::RestorePrevious&, const Done<core::Unit>& done);
-  void start(const Maintainer::DeletePrograms&, const Done<core::Unit>& done);
-  void start(const Maintainer::InstallPackage&, const Done<core::Unit>& done);
-  void start(const Maintainer::CloseProxy& close, const Done<core::Unit>& done);
-  void start(const Maintainer::Reboot&, const Done<core::Unit>& done);
+  void start(const Maintainer::Install&, Done<core::Unit> done);
+  void start(const Maintainer::RestorePrevious&, Done<core::Unit> done);
+  void start(const Maintainer::DeletePrograms&, Done<core::Unit> done);
+  void start(const Maintainer::InstallPackage&, Done<core::Unit> done);
+  void start(const Maintainer::CloseProxy& close, Done<core::Unit> done);
+  void start(const Maintainer::Reboot&, Done<core::Unit> done);
 
   void delete_unused_uploads(const core::model::StateView& view);
-  void fetch(const Maintainer::Prepare& prepare, std::uint64_t offset, const Done<std::string>& done);
-  void fetch_piece(const std::string& digest, std::uint64_t offset, const Done<core::Bytes>& done);
+  void fetch(const Maintainer::Prepare& prepare, std::uint64_t offset, Done<std::string> done);
+  void fetch_piece(const std::string& digest, std::uint64_t offset, Done<core::Bytes> done);
   template <class Work, class T>
-  void in_worker(Work work, const Done<T>& done);
+  void in_worker(Work work, Done<T> done);
 
   AgentParts parts_;
   core::Logger log_;

@@ -86,8 +86,7 @@ void ExecTalk::say(const core::client::ExecOutput& output) {
 
 void ExecTalk::on_end(const core::Result<std::int64_t>& code) {
   token_.reset();
-  auto over = std::shared_ptr<client::CommandSession>(std::move(session_));
-  streams_.loop.defer([over] {});  // deferred, since the session is calling us
+  streams_.loop.defer([over = std::move(session_)] {});  // deferred, since the session is calling us
   if (!code.ok()) return socket_.close(end_of(500, code.error().detail));
   if (!options_.command.port) {
     if (!options_.command.terminal) say({.is_stderr = true, .data = {}, .end = true, .exit_code = {}});

@@ -46,9 +46,9 @@ class SavedSource final : public FileSource {
 void send_snapshot(const Call& call, RestoreOptions options) {
   if (call.request().body.empty() && !call.request().body_continues)
     return call.fail(500, "failed to restore from snapshot: the request has no body");
-  auto body = [call, begun = call.request().body.empty()](const net::uv::Done<core::Bytes>& done) mutable {
+  auto body = [call, begun = call.request().body.empty()](net::uv::Done<core::Bytes> done) mutable {
     if (!std::exchange(begun, true)) return done(call.request().body);
-    call.request().body_continues ? call.responder().read_body(done) : done(core::Bytes());
+    call.request().body_continues ? call.responder().read_body(std::move(done)) : done(core::Bytes());
   };
   call.gateway().restore_state(std::move(body), options, [call, options](core::Result<Restoration> restored) {
     if (!restored.ok()) return call.fail(core::within("failed to restore from snapshot", restored.error()));

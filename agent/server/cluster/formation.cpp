@@ -143,9 +143,10 @@ void Formation::met(const Greeting& greeting, const net::uv::Address& address) {
 
 // Only errors of the connection count as failure. If the server answers with anything but a greeting, it is
 // repairing its data: accept it.
-void Formation::vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+void Formation::vet(net::rpc::Connection& server, net::uv::Done<core::Unit> done) {
   server.request(Greeting::kMethod, core::to_compact_json(forming_.greeting(known())), kGreetTimeout,
-                 lifetime_.guard([this, done, peer = server.peer()](const core::Result<core::Bytes>& body) {
+                 lifetime_.guard([this, done = std::move(done),
+                                  peer = server.peer()](const core::Result<core::Bytes>& body) mutable {
                    if (!body.ok() && core::server::unanswered(body.error().code)) return done(body.error());
                    const auto greeting =
                        body.ok() ? core::from_json<Greeting>(*body) : core::Result<Greeting>(body.error());

@@ -44,7 +44,7 @@ class Formation {
   // This server leaves the cluster, so it does not ask to be added again.
   void leave() { forming_.leave(); }
   // Called by the pool for each new connection: refuses servers of other clusters.
-  void vet(net::rpc::Connection& server, const net::uv::Done<core::Unit>& done);
+  void vet(net::rpc::Connection& server, net::uv::Done<core::Unit> done);
   // Registers the handlers for greetings and for join requests.
   void serve(net::rpc::Dispatcher& dispatcher);
 

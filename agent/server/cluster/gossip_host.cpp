@@ -128,7 +128,7 @@ void GossipHost::join(std::vector<core::gossip::Endpoint> at, net::uv::Done<std:
     return e == gossip_.self().endpoint || (e.ip == bound_.ip && e.port == bound_.port);
   };
   const auto ours = std::erase_if(at, is_ours);
-  if (at.empty()) return loop_.defer([ours, done = std::move(done)] { done(ours); });
+  if (at.empty()) return loop_.defer([ours, done = std::move(done)]() mutable { done(ours); });
   const auto ticket = next_ticket_++;
   joins_.emplace(ticket, Join{ours, std::move(done)});
   feed(core::gossip::JoinAsked{ticket, std::move(at)});

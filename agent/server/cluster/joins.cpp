@@ -33,7 +33,7 @@ Joins::Joins(net::uv::Loop& loop, GossipHost& host, Options options,
 }
 
 void Joins::join(const std::vector<std::string>& addresses, net::uv::Done<std::size_t> done) {
-  reach(addresses, [done = std::move(done)](core::Result<Reached> reached) {
+  reach(addresses, [done = std::move(done)](core::Result<Reached> reached) mutable {
     if (reached.ok())
       done(reached->joined);
     else
@@ -73,12 +73,13 @@ void Joins::found(std::uint64_t number, core::Result<std::vector<net::uv::Addres
   if (all.found.empty())
     return all.done(all.first_error.value_or(Error{Errc::invalid, "no address to join"}));
   const auto known = all.first_error ? 0 : all.found.size();
-  host_.join(std::move(all.found), [known, done = std::move(all.done)](core::Result<std::size_t> joined) {
-    if (joined.ok())
-      done(Reached{.joined = *joined, .all = *joined == known});
-    else
-      done(joined.error());
-  });
+  host_.join(std::move(all.found),
+             [known, done = std::move(all.done)](core::Result<std::size_t> joined) mutable {
+               if (joined.ok())
+                 done(Reached{.joined = *joined, .all = *joined == known});
+               else
+                 done(joined.error());
+             });
 }
 
 void Joins::join_at_start() {

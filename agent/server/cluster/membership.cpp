@@ -54,13 +54,15 @@ core::Result<core::raft::Peer> Membership::find(const ServerName& name) const {
 template <class Answer, class Ask>
 void Membership::on_leader(Ask ask, net::uv::Done<Answer> done) {
   const bool passed_on = std::exchange(ask.passed_on, true);
+  const net::uv::SharedDone answer(std::move(done));  // for whichever server turns out to lead
   requests_.submit(
       {.passed_on = passed_on,
        .method = Ask::kMethod,
        .body = core::to_compact_json(ask),
        .options = {.timeout = kTimeout, .repeatable = std::is_same_v<Ask, AskAutopilot>},
-       .carry_out = [this, ask, done] { carry_out(ask, done); },
-       .answered = [done](const core::Result<core::Bytes>& body) { done(net::rpc::decoded<Answer>(body)); }});
+       .carry_out = [this, ask, answer] { carry_out(ask, answer); },
+       .answered =
+           [answer](const core::Result<core::Bytes>& body) { answer(net::rpc::decoded<Answer>(body)); }});
 }
 
 void Membership::remove(RemoveServer which, net::uv::Done<core::Unit> done) {
@@ -83,12 +85,13 @@ void Membership::carry_out(const RemoveServer& which, net::uv::Done<core::Unit> 
                                           [&](const auto& server) { return server.id == id; });
   if (!id.empty()) driver_.server_dismissed(id);
   if (!peer.ok()) return missed ? done(core::Unit{}) : done(peer.error());
-  driver_.change_peers(core::raft::RemovePeer{peer->id}, [done = std::move(done)](core::Status status) {
-    if (status.ok())
-      done(core::Unit{});
-    else
-      done(status.error());
-  });
+  driver_.change_peers(core::raft::RemovePeer{peer->id},
+                       [done = std::move(done)](core::Status status) mutable {
+                         if (status.ok())
+                           done(core::Unit{});
+                         else
+                           done(status.error());
+                       });
 }
 
 void Membership::carry_out(const HandOver& ask, net::uv::Done<HandedOver> done) {

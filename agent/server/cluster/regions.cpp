@@ -39,7 +39,7 @@ std::vector<std::string> Regions::names() const {
 net::rpc::ClientPool& Regions::pool_of(const std::string& region) {
   if (const auto known = pools_.find(region); known != pools_.end()) return known->second;
   auto options = options_;
-  options.vet = [region](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+  options.vet = [region](net::rpc::Connection& server, net::uv::Done<core::Unit> done) {
     const auto& told = server.peer().hello.cluster;
     if (told == region) return done(core::Unit{});
     done(Error{Errc::denied,

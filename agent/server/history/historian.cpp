@@ -172,8 +172,8 @@ class Historian final : public History {
     using net::isolate::Started;
     ask<Started>(
         view,
-        [this, done](Result<Started> started) {
-          started.ok() ? await_sql(*started, done) : done(started.error());
+        [this, done = std::move(done)](Result<Started> started) mutable {
+          started.ok() ? await_sql(*started, std::move(done)) : done(started.error());
         },
         [sql = std::move(sql), allowed, alive = std::weak_ptr(alive_)](store::history::Past& past, Index at,
                                                                        const Late& late) -> Result<Started> {
@@ -272,9 +272,11 @@ class Historian final : public History {
                            "the history has not caught up with the Raft log yet; try again later"};
       return replay_json(past, stored->index, late, stored->digest, epochs);
     };
-    driver_.when_stored(lifetime_.guard([this, work, done = std::move(done)](const core::Status& written) {
-      written.ok() ? ask<std::string>({.at = {}, .stale = true}, done, work) : done(written.error());
-    }));
+    driver_.when_stored(
+        lifetime_.guard([this, work, done = std::move(done)](const core::Status& written) mutable {
+          written.ok() ? ask<std::string>({.at = {}, .stale = true}, std::move(done), work)
+                       : done(written.error());
+        }));
   }
 
  private:
@@ -295,7 +297,7 @@ class Historian final : public History {
           TRY(*answer, work(past, *at, late));
           return core::ok_status();
         },
-        [answer, done = std::move(done)](const core::Status& status) {
+        [answer, done = std::move(done)](const core::Status& status) mutable {
           status.ok() ? done(std::move(*answer)) : done(status.error());
         });
   }
@@ -303,20 +305,21 @@ class Historian final : public History {
   void when_current(bool stale, PastThread::Question question, net::uv::Done<core::Unit> done) {
     if (stale) return thread_.ask(std::move(question), std::move(done));
     queries_.confirm(lifetime_.guard([this, question = std::move(question), done = std::move(done)](
-                                         const Result<core::server::QueryAnswer>& current) {
-      current.ok() ? thread_.ask(question, done) : done(current.error());
+                                         const Result<core::server::QueryAnswer>& current) mutable {
+      current.ok() ? thread_.ask(question, std::move(done)) : done(current.error());
     }));
   }
 
-  void await_sql(net::isolate::Started result, const Done& done) {
+  void await_sql(net::isolate::Started result, Done done) {
     if (!statements_)
       statements_.emplace(loop_, net::uv::Worker::Options{.name = "sql",
                                                           .queue_max = core::limits::kPastStatementsMax,
                                                           .threads = core::limits::kPastStatementsMax});
-    if (!statements_->submit(std::move(result), done).ok())
-      done(core::Error{core::Errc::busy, "too many SQL statements about the past are running: the limit is " +
-                                             std::to_string(core::limits::kPastStatementsMax) +
-                                             "; try again later"});
+    if (!statements_->room().ok())
+      return done(core::Error{core::Errc::busy,
+                              "too many SQL statements about the past are running: the limit is " +
+                                  std::to_string(core::limits::kPastStatementsMax) + "; try again later"});
+    statements_->submit_or_refuse(std::move(result), std::move(done));
   }
 
   net::uv::Loop& loop_;

@@ -68,9 +68,9 @@ void PastThread::run(std::function<core::Status(ThreadState&)> work, net::uv::Do
   if (!worker_) worker_.emplace(loop_, net::uv::Worker::Options{.name = "history"});
   if (!done) done = [](const core::Status&) {};
   done = lifetime_.guard(std::move(done));
-  const auto submitted =
-      worker_->submit([state = state_, work = std::move(work)] { return work(*state); }, done);
-  if (!submitted.ok()) loop_.defer([done, submitted] { done(submitted); });
+
+  worker_->submit_or_defer([state = state_, work = std::move(work)] { return work(*state); },
+                           std::move(done));
 }
 
 void PastThread::complain(const core::Status& status) {
@@ -141,7 +141,7 @@ void PastThread::end_slice(core::Status status) {
     status = core::Error{core::Errc::unavailable,
                          status.error().detail + ": repeat the request to continue from there"};
   }
-  const auto done = std::move(asked_.front().done);
+  auto done = std::move(asked_.front().done);
   asked_.pop_front();
   if (!asked_.empty()) run_slice();
   done(std::move(status));

@@ -31,8 +31,8 @@ bool AclEnforcement::recorded() const {
 }
 
 void AclEnforcement::refresh(net::uv::Done<core::Unit> done) {
-  queries_.confirm(
-      lifetime_.guard([this, done = std::move(done)](const core::Result<core::server::QueryAnswer>& current) {
+  queries_.confirm(lifetime_.guard(
+      [this, done = std::move(done)](const core::Result<core::server::QueryAnswer>& current) mutable {
         if (!current.ok()) return done(current.error());
         if (!std::exchange(caught_up_, true) && !configured_ && recorded())
           LOG(log_, warn,

@@ -22,11 +22,11 @@ void HeldBarrier::pass(net::uv::Done<core::Unit> done) {
 }
 
 void HeldBarrier::ask(Held held) {
-  driver_.barrier(
-      lifetime_.guard([this, held = std::move(held)](const core::Result<core::server::Answer>& passed) {
+  driver_.barrier(lifetime_.guard(
+      [this, held = std::move(held)](const core::Result<core::server::Answer>& passed) mutable {
         if (passed.ok()) return held.done(core::Unit{});
         if (loop_.now() >= held.until) return held.done(passed.error());
-        held_.push_back(held);
+        held_.push_back(std::move(held));
         if (!again_.armed()) again_.arm(loop_.now() + kAskAgain);
       }));
 }

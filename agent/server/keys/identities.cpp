@@ -112,7 +112,7 @@ void Identities::identify(std::string_view secret, net::uv::Done<core::acl::Iden
   auto found = find(secret);
   if (found.ok() || !may_be_behind()) return done(std::move(found));
   queries_.confirm(lifetime_.guard([this, secret = std::string(secret), done = std::move(done)](
-                                       const core::Result<core::server::QueryAnswer>& current) {
+                                       const core::Result<core::server::QueryAnswer>& current) mutable {
     if (!current.ok()) return done(current.error());
     done(find(secret));
   }));
@@ -122,7 +122,7 @@ void Identities::report(const std::string& shown, net::uv::Done<core::acl::Repor
   auto found = report(shown);
   if (found.ok() || !may_be_behind()) return done(std::move(found));
   queries_.confirm(lifetime_.guard(
-      [this, shown, done = std::move(done)](const core::Result<core::server::QueryAnswer>& current) {
+      [this, shown, done = std::move(done)](const core::Result<core::server::QueryAnswer>& current) mutable {
         if (!current.ok()) return done(current.error());
         done(report(shown));
       }));
@@ -132,24 +132,23 @@ void Identities::report(const core::server::Query& asked, net::uv::Done<core::ac
   const std::string shown(asked.id());
   const auto view = driver_.view();
   if (!core::acl::issuer_of(shown))
-    return report(shown, [done = std::move(done)](core::Result<core::acl::Report> found) {
+    return report(shown, [done = std::move(done)](core::Result<core::acl::Report> found) mutable {
       if (found.ok()) found->servers_prove = true;
       done(std::move(found));
     });
   if (!core::server::check_node(*view, asked.sender.node, asked.sender.secret_id).ok())
     return done(core::acl::proof_refused());
-  proofs_.resolve(shown,
-                  [node = asked.sender.node, done = std::move(done)](core::Result<core::acl::Report> found) {
-                    if (found.ok() && (!found->proof || found->proof->node != node))
-                      return done(core::acl::proof_refused());
-                    done(std::move(found));
-                  });
+  proofs_.resolve(shown, [node = asked.sender.node,
+                          done = std::move(done)](core::Result<core::acl::Report> found) mutable {
+    if (found.ok() && (!found->proof || found->proof->node != node)) return done(core::acl::proof_refused());
+    done(std::move(found));
+  });
 }
 
 void Identities::identify_forwarded(std::string_view secret, net::uv::Done<core::acl::IdentityPtr> done) {
   if (!core::acl::issuer_of(secret)) return identify(secret, std::move(done));
   proofs_.resolve(std::string(secret),
-                  [done = std::move(done)](const core::Result<core::acl::Report>& found) {
+                  [done = std::move(done)](const core::Result<core::acl::Report>& found) mutable {
                     if (!found.ok()) return done(found.error());
                     done(core::acl::identify(*found));
                   });

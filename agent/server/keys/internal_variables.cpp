@@ -13,10 +13,11 @@ std::string internal_context(const core::model::VariableKey& key) {
 }  // namespace
 
 void Secrets::when_ready(net::uv::Done<core::Unit> done) {
-  barrier_.pass(lifetime_.guard([this, done = std::move(done)](const core::Status& current) {
+  barrier_.pass(lifetime_.guard([this, done = std::move(done)](const core::Status& current) mutable {
     if (!current.ok()) return done(current);
-    with_active(
-        [done](const core::Result<Active>& key) { done(key.ok() ? core::ok_status() : key.error()); });
+    with_active([done = std::move(done)](const core::Result<Active>& key) mutable {
+      done(key.ok() ? core::ok_status() : key.error());
+    });
   }));
 }
 
@@ -42,7 +43,7 @@ void Secrets::store(const core::model::VariableKey& key, core::ByteView plain,
   forwarder_.submit(
       core::server::SetVariable{
           .variable = key, .items = {}, .sealed = std::move(*sealed), .check_index = check_index},
-      [done = std::move(done)](const core::Result<core::server::Answer>& answer) {
+      [done = std::move(done)](const core::Result<core::server::Answer>& answer) mutable {
         done(answer.ok() ? core::ok_status() : core::Status(answer.error()));
       });
 }

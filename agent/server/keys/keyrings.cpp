@@ -47,7 +47,7 @@ std::string share(std::size_t some, std::size_t all, std::string_view what) {
 
 void Keyrings::ask(KeyringOp op, const std::string& key, net::uv::Done<KeyringReport> done) {
   const auto refuse = [&](Error why) {
-    loop_.defer([done = std::move(done), why = std::move(why)] { done(why); });
+    loop_.defer([done = std::move(done), why = std::move(why)]() mutable { done(why); });
   };
   if (rounds_.size() >= core::limits::kKeyringOperationsMax)
     return refuse({Errc::busy, "too many keyring operations are in progress"});
@@ -75,12 +75,14 @@ void Keyrings::begin(std::uint64_t number, std::size_t party) {
   const auto& [server, life] = round.parties[party];
   const KeyringQuestion question{
       .op = round.now, .key = round.now == KeyringOp::list ? "" : round.key, .to = server.name, .life = life};
-  const net::uv::Done<KeyringAnswer> on_answered = lifetime_.guard(
+  net::uv::Done<KeyringAnswer> on_answered = lifetime_.guard(
       [this, number, party](const core::Result<KeyringAnswer>& answer) { on_answer(number, party, answer); });
   if (server.name == links_.self)
-    return loop_.defer(lifetime_.guard([this, question, on_answered] { answer_to(question, on_answered); }));
+    return loop_.defer(lifetime_.guard([this, question, on_answered = std::move(on_answered)]() mutable {
+      answer_to(question, std::move(on_answered));
+    }));
   links_.ask(server.at, core::to_compact_json(question), kPatience,
-             [on_answered](const core::Result<core::Bytes>& body) {
+             [on_answered = std::move(on_answered)](const core::Result<core::Bytes>& body) mutable {
                on_answered(body.ok() ? core::from_json<KeyringAnswer>(*body)
                                      : core::Result<KeyringAnswer>(body.error()));
              });
@@ -123,8 +125,8 @@ void Keyrings::conclude(std::uint64_t number) {
 
 void Keyrings::answer(core::ByteView question, net::uv::Done<core::Bytes> done) {
   const auto asked = core::from_json<KeyringQuestion>(question, {.bytes = 4 * core::limits::kKiB});
-  if (!asked.ok()) return loop_.defer([done = std::move(done), why = asked.error()] { done(why); });
-  answer_to(*asked, [done = std::move(done)](const core::Result<KeyringAnswer>& answer) {
+  if (!asked.ok()) return loop_.defer([done = std::move(done), why = asked.error()]() mutable { done(why); });
+  answer_to(*asked, [done = std::move(done)](const core::Result<KeyringAnswer>& answer) mutable {
     done(core::to_compact_json(*answer));
   });
 }
@@ -133,7 +135,7 @@ void Keyrings::answer(core::ByteView question, net::uv::Done<core::Bytes> done) 
 void Keyrings::answer_to(const KeyringQuestion& question, net::uv::Done<KeyringAnswer> done) {
   KeyringAnswer answer{.refused = {}, .keys = {}, .life = links_.life};
   const auto now = [&] {
-    loop_.defer([done = std::move(done), answer = std::move(answer)] { done(answer); });
+    loop_.defer([done = std::move(done), answer = std::move(answer)]() mutable { done(answer); });
   };
   const auto refuse = [&](std::string why) {
     answer.refused = std::move(why);

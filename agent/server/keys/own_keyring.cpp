@@ -62,7 +62,7 @@ OwnKeyring::OwnKeyring(net::uv::Loop& loop, store::Env& env, std::string path, K
 void OwnKeyring::change(KeyringOp op, const Key& key, net::uv::Done<core::Unit> done) {
   ASSERT(op != KeyringOp::list);
   if (waiting_.size() >= core::limits::kKeyringChangesMax)
-    return loop_.defer([done = std::move(done)] {
+    return loop_.defer([done = std::move(done)]() mutable {
       done(Error{Errc::busy, "too many keyring changes are in progress"});
     });
   waiting_.push_back({op, key, std::move(done)});
@@ -92,7 +92,7 @@ void OwnKeyring::write(Keyring changed) {
 }
 
 void OwnKeyring::finish(core::Status status) {
-  const auto done = std::move(waiting_.front().done);
+  auto done = std::move(waiting_.front().done);
   waiting_.pop_front();
   if (!waiting_.empty()) loop_.defer(lifetime_.guard([this] { begin_next(); }));
   done(std::move(status));  // last, since it may destroy this

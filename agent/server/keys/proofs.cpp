@@ -42,7 +42,7 @@ void Proofs::resolve(const std::string& proof, net::uv::Done<core::acl::Report> 
   if (!address) return done(core::acl::proof_refused());
   pool_.request({*address}, core::server::kResolveProof, proof,
                 {.timeout = kIssuerAnswersWithin, .repeatable = true},
-                lifetime_.guard([done = std::move(done)](const core::Result<core::Bytes>& body) {
+                lifetime_.guard([done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
                   done(net::rpc::decoded<core::acl::Report>(body));
                 }));
 }
@@ -52,7 +52,7 @@ void Proofs::resolve_own(const std::string& proof, net::uv::Done<core::acl::Repo
   if (found == open_.end()) return done(core::acl::proof_refused());
   const auto issued = found->second;
   look_up_(issued.shown,
-           [scope = issued.scope, done = std::move(done)](core::Result<core::acl::Report> report) {
+           [scope = issued.scope, done = std::move(done)](core::Result<core::acl::Report> report) mutable {
              if (report.ok()) report->proof = scope;
              done(std::move(report));
            });

@@ -46,7 +46,7 @@ void VaultTokens::renew() {
 void VaultTokens::make(const core::model::Allocation& alloc, const std::string& task,
                        const core::model::VaultAccess& access, net::uv::Done<core::vault::Grant> done) {
   if (!api_ || api_->config().token.empty())
-    return loop_.defer([done = std::move(done)] {
+    return loop_.defer([done = std::move(done)]() mutable {
       done(Error{Errc::unsupported,
                  "the servers have no Vault token (vault.token) and sign no identities for it "
                  "(vault.default_identity)"});
@@ -85,7 +85,7 @@ void VaultTokens::make(const core::model::Allocation& alloc, const std::string& 
               .token = api_->config().token.text,
               .body = w.take(),
               .ns = access.ns},
-             [done = std::move(done)](const core::Result<std::string>& answer) {
+             [done = std::move(done)](const core::Result<std::string>& answer) mutable {
                answer.ok() ? done(core::vault::parse_grant(*answer)) : done(answer.error());
              });
 }

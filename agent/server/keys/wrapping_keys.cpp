@@ -95,11 +95,11 @@ void WrappingKeys::spread() {
 }
 
 void WrappingKeys::secured(const core::Status& status) {
-  for (const auto& done : std::exchange(waiting_, {})) done(status);
+  for (auto& done : std::exchange(waiting_, {})) done(status);
 }
 
 void WrappingKeys::gather(net::uv::Done<core::Unit> done) {
-  share([done = std::move(done)](const core::Result<std::size_t>& kept) {
+  share([done = std::move(done)](const core::Result<std::size_t>& kept) mutable {
     kept.ok() ? done(core::Unit{}) : done(kept.error());
   });
 }
@@ -117,9 +117,10 @@ void WrappingKeys::reread(net::uv::Done<core::Unit> done) {
   if (!there.ok() || !*there) return gather(std::move(done));
   const auto stored = read_keyring(lent_.env, path_);
   if (!stored.ok()) return done(stored.error());
-  adopt(spelled(*stored), lifetime_.guard([this, done](const core::Status& adopted) {
-    adopted.ok() ? gather(done) : done(adopted);
-  }));
+  adopt(spelled(*stored),
+        lifetime_.guard([this, done = std::move(done)](const core::Status& adopted) mutable {
+          adopted.ok() ? gather(std::move(done)) : done(adopted);
+        }));
 }
 
 void WrappingKeys::share(net::uv::Done<std::size_t> done) {
@@ -174,17 +175,16 @@ void WrappingKeys::adopt(const std::vector<std::string>& keys, net::uv::Done<cor
   if (!worker_)
     worker_.emplace(lent_.loop, net::uv::Worker::Options{.name = "secrets",
                                                          .queue_max = core::limits::kRootKeyJobsWaitingMax});
-  const auto written = lifetime_.guard([this, more, done](const core::Status& status) {
+  if (const auto room = worker_->room(); !room.ok()) return done(room);
+  auto written = lifetime_.guard([this, more, done = std::move(done)](const core::Status& status) mutable {
     if (!status.ok())
       return done(core::within("cannot write the encryption key for secrets", status.error()));
     keys_ = more;
     LOG(log_, info, "stored a wrapping key", {"path", path_}, {"keys", keys_->keys().size()});
     done(core::Unit{});
   });
-  if (const auto submitted = worker_->submit(
-          [&env = lent_.env, path = path_, more] { return write_keyring(env, path, *more); }, written);
-      !submitted.ok())
-    done(submitted);
+  worker_->submit_or_refuse(
+      [&env = lent_.env, path = path_, more] { return write_keyring(env, path, *more); }, std::move(written));
 }
 
 void WrappingKeys::serve(net::rpc::Dispatcher& dispatcher) {

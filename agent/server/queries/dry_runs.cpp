@@ -27,7 +27,7 @@ std::string with_index(std::string json, core::Index index) {
 }
 
 net::isolate::Pool::Done unpacking(DryRuns::Done done) {
-  return [done = std::move(done)](net::isolate::Output output) {
+  return [done = std::move(done)](net::isolate::Output output) mutable {
     if (!output.ok()) return done(output.error());
     const auto end = output->rfind('\n');
     core::server::QueryAnswer answer;

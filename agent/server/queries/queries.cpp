@@ -108,9 +108,10 @@ Queries::Ticket Queries::admit(Query&& query, Done&& done, bool reads) {
 
 void Queries::ask(Query query, Done done) {
   if (driver_.loading())
-    return driver_.when_loaded(lifetime_.guard([this, query, done](const core::Status& loaded) {
-      loaded.ok() ? ask(query, done) : done(loaded.error());
-    }));
+    return driver_.when_loaded(
+        lifetime_.guard([this, query, done = std::move(done)](const core::Status& loaded) mutable {
+          loaded.ok() ? ask(query, std::move(done)) : done(loaded.error());
+        }));
   driver_.meters().rpc_queries.add();
   if (Reading::at_once(query, driver_.leadership())) {
     const auto began = loop_.now();
@@ -301,7 +302,7 @@ void Queries::count_jobs(core::Index known, std::size_t jobs_max,
   };
   readers_->submit(Readers::plain, {.begin = [count] { return count; },
                                     .done =
-                                        [this, read, done] {
+                                        [this, read, done = std::move(done)]() mutable {
                                           if (!read->ok() && read->error().code == core::Errc::corrupt)
                                             driver_.state_damaged(read->error());
                                           done(std::move(*read));
@@ -365,14 +366,14 @@ void Queries::start(Ticket ticket, Reading::Finish) {
 
 void Queries::finish(Ticket ticket, core::Result<QueryAnswer> answer) {
   const auto node = open_.extract(ticket);
-  const auto& asked = node.mapped();
+  auto& asked = node.mapped();
   if (asked.watch != 0) driver_.unwatch(asked.watch);
   if (asked.reads) driver_.meters().of(asked.query.request).add(loop_.now() - asked.at);
   if (asked.query.cancellation) asked.query.cancellation->on_cancel({});
   if (!asked.done) return;
   // Decrypted only now, so that a blocking query decrypts nothing before it returns.
   if (answer.ok() && answer->json && asked.query.is<cs::GetVariable>())
-    return secrets_.open_variable(std::move(*answer), asked.done);
+    return secrets_.open_variable(std::move(*answer), std::move(asked.done));
   asked.done(std::move(answer));
 }
 

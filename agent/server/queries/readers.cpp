@@ -68,7 +68,7 @@ void Readers::start(Thread& thread, Lane lane) {
         work(db);
         return core::ok_status();
       },
-      [this, &thread, lane, done = std::move(read.done)](const core::Status&) {
+      [this, &thread, lane, done = std::move(read.done)](const core::Status&) mutable {
         thread.busy = false;
         --running_[lane];
         dispatch();

@@ -25,8 +25,8 @@ class Readers {
   // Runs on a thread.
   using Work = std::function<void(store::Connection& db)>;
   struct Read {
-    std::function<Work()> begin;  // called on the loop, when a thread is free
-    std::function<void()> done;   // called on the loop, after the work
+    std::function<Work()> begin;           // called on the loop, when a thread is free
+    std::move_only_function<void()> done;  // called on the loop, after the work
   };
   enum Lane { plain, costly };
 

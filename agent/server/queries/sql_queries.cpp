@@ -56,20 +56,22 @@ core::Result<net::isolate::Started> start_sql(const std::string& path, const std
 }
 
 void SqlQueries::ask(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done) {
-  if (stale) return run(sql, allowed, done);
-  const auto stored =
-      lifetime_.guard([this, sql = std::move(sql), allowed, done](const core::Status& status) {
-        status.ok() ? run(sql, allowed, done) : done(status.error());
-      });
-  queries_.confirm(
-      lifetime_.guard([this, stored, done](const core::Result<core::server::QueryAnswer>& current) {
-        current.ok() ? driver_.when_stored(stored) : done(current.error());
-      }));
+  if (stale) return run(sql, allowed, std::move(done));
+  queries_.confirm(lifetime_.guard([this, sql = std::move(sql), allowed, done = std::move(done)](
+                                       const core::Result<core::server::QueryAnswer>& current) mutable {
+    if (!current.ok()) return done(current.error());
+    driver_.when_stored(lifetime_.guard(
+        [this, sql = std::move(sql), allowed, done = std::move(done)](const core::Status& status) mutable {
+          status.ok() ? run(sql, allowed, std::move(done)) : done(status.error());
+        }));
+  }));
 }
 
-void SqlQueries::run(const std::string& sql, core::Duration allowed, const net::uv::Done<std::string>& done) {
+void SqlQueries::run(const std::string& sql, core::Duration allowed, net::uv::Done<std::string> done) {
   pool_.spawn(sql_limits(allowed), net::isolate::kThisProgram, kSqlFunction, {driver_.state_path(), sql},
-              [done](net::isolate::Output rows) { done(timeout_as_invalid(std::move(rows))); });
+              [done = std::move(done)](net::isolate::Output rows) mutable {
+                done(timeout_as_invalid(std::move(rows)));
+              });
 }
 
 }  // namespace agent::server

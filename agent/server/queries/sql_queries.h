@@ -34,7 +34,7 @@ class SqlQueries {
   void ask(std::string sql, bool stale, core::Duration allowed, net::uv::Done<std::string> done);
 
  private:
-  void run(const std::string& sql, core::Duration allowed, const net::uv::Done<std::string>& done);
+  void run(const std::string& sql, core::Duration allowed, net::uv::Done<std::string> done);
 
   ServerDriver& driver_;
   Queries& queries_;

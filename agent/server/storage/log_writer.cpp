@@ -114,11 +114,12 @@ void LogWriter::scrub() {
 
 void LogWriter::read(core::raft::ReadLog ask, net::uv::Done<std::vector<core::raft::Entry>> done) {
   run([disk = disk_, ask] { return disk->read(ask.from, ask.last, ask.bytes_max); },
-      lifetime_.guard([this, done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) {
-        if (!entries.ok() && entries.error().code == core::Errc::corrupt)
-          callbacks_.on_damaged(entries.error());
-        done(std::move(entries));
-      }));
+      lifetime_.guard(
+          [this, done = std::move(done)](core::Result<std::vector<core::raft::Entry>> entries) mutable {
+            if (!entries.ok() && entries.error().code == core::Errc::corrupt)
+              callbacks_.on_damaged(entries.error());
+            done(std::move(entries));
+          }));
 }
 
 }  // namespace agent::server

@@ -43,8 +43,7 @@ class LogWriter {
   // Runs `work` between saves and reads, on the same thread.
   template <class Work, class T = typename std::invoke_result_t<Work&>::Value>
   void run(Work work, std::type_identity_t<net::uv::Done<T>> done) {
-    const auto submitted = worker_.submit(std::move(work), done);
-    if (!submitted.ok()) loop_.defer(lifetime_.guard([done, error = submitted.error()] { done(error); }));
+    worker_.submit_or_defer(std::move(work), std::move(done));
   }
 
  private:

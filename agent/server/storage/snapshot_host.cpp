@@ -33,34 +33,30 @@ SnapshotHost::SnapshotHost(net::uv::Loop& loop, std::unique_ptr<store::snapshot:
 void SnapshotHost::make(net::uv::Done<store::snapshot::Snapshot> done) {
   if (making_) return done(core::Error{core::Errc::busy, "another snapshot is in progress"});
   making_ = true;
-  const auto submitted =
-      worker_.submit([snapshots = snapshots_, path = state_path_] { return make_snapshot(*snapshots, path); },
-                     lifetime_.guard([this, done](core::Result<store::snapshot::Snapshot> made) {
-                       making_ = false;
-                       done(std::move(made));
-                     }));
-  if (submitted.ok()) return;
-  making_ = false;
-  done(submitted.error());
+
+  worker_.submit_or_refuse(
+      [snapshots = snapshots_, path = state_path_] { return make_snapshot(*snapshots, path); },
+      lifetime_.guard([this, done = std::move(done)](core::Result<store::snapshot::Snapshot> made) mutable {
+        making_ = false;
+        done(std::move(made));
+      }));
 }
 
 void SnapshotHost::read(const core::raft::ReadSnapshot& ask, net::uv::Done<core::raft::SnapshotPiece> done) {
-  const auto submitted = worker_.submit(
+  worker_.submit_or_refuse(
       [snapshots = snapshots_, ask] { return snapshots->read(ask.snapshot, ask.offset, ask.bytes_max); },
-      done);
-  if (!submitted.ok()) done(submitted.error());
+      std::move(done));
 }
 
 void SnapshotHost::lend(const core::server::FetchSnapshot& ask, net::uv::Done<core::raft::Message> done) {
-  const auto submitted =
-      worker_.submit([snapshots = snapshots_, ask] { return piece_of(*snapshots, ask); }, done);
-  if (!submitted.ok()) done(submitted.error());
+  worker_.submit_or_refuse([snapshots = snapshots_, ask] { return piece_of(*snapshots, ask); },
+                           std::move(done));
 }
 
 void SnapshotHost::store(core::raft::StoreSnapshot piece, net::uv::Done<std::uint64_t> done) {
-  const auto submitted = worker_.submit(
-      [snapshots = snapshots_, piece = std::move(piece)] { return snapshots->store(piece); }, done);
-  if (!submitted.ok()) done(submitted.error());
+  worker_.submit_or_refuse(
+      [snapshots = snapshots_, piece = std::move(piece)] { return snapshots->store(piece); },
+      std::move(done));
 }
 
 }  // namespace agent::server

@@ -47,7 +47,7 @@ void StateHost::install(std::string image) {
   next();
 }
 
-void StateHost::when_stored(core::Index index, std::function<void(core::Status)> done) {
+void StateHost::when_stored(core::Index index, net::uv::Done<core::Unit> done) {
   if (auto has = storing_.has(index)) return done(std::move(*has));
   readers_.emplace(index, std::move(done));
   next();

@@ -50,7 +50,7 @@ class StateHost {
   // Calls `done`, maybe before this returns, once the database holds what was applied up to `index`.
   // Errc::no_space if the disk is too full for that, unavailable if another program has had it locked for
   // long. REQUIRES: on_applied was called for that index, or it was applied before the start.
-  void when_stored(core::Index index, std::function<void(core::Status)> done);
+  void when_stored(core::Index index, net::uv::Done<core::Unit> done);
   bool far_behind() const { return storing_.far_behind(); }
   // As of the last call of on_applied. Empty until the first leader has created it.
   const std::string& cluster_id() const { return cluster_id_; }
@@ -75,8 +75,8 @@ class StateHost {
   std::shared_ptr<store::state::StateMachine> machine_;  // shared with the jobs under way
   std::string cluster_id_;
   Storing storing_;
-  std::string image_;                                                      // the snapshot to install
-  std::multimap<core::Index, std::function<void(core::Status)>> readers_;  // wait until the database has it
+  std::string image_;                                              // the snapshot to install
+  std::multimap<core::Index, net::uv::Done<core::Unit>> readers_;  // wait until the database has it
   std::uint64_t log_bytes_ = 0;  // size of the write-ahead log after the last commit
   std::optional<core::Instant> armed_;
   store::Flag stopping_;  // read by the job that loads

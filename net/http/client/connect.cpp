@@ -25,10 +25,10 @@ void Connect::dial() {
 }
 
 void Connect::on_connected(core::Result<uv::Stream> made) {
-  const auto tell = std::exchange(done_, nullptr);
+  auto tell = std::exchange(done_, nullptr);
   if (!made.ok() || tls_ == nullptr) return tell(std::move(made));
   handshake_.emplace(loop_, std::move(*made), std::make_unique<tls::Session>(tls_, server_.host),
-                     tls::Handshake::Options{.timeout = timeout_}, tell);
+                     tls::Handshake::Options{.timeout = timeout_}, std::move(tell));
 }
 
 }  // namespace net::http

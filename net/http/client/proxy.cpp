@@ -70,13 +70,13 @@ core::Result<Url> parse_proxy(std::string text) {
 Detour tunnel(uv::Loop& loop, uv::HostPort proxy, Outgoing connect) {
   return [&loop, proxy = std::move(proxy), connect = std::move(connect)](uv::Done<uv::Stream> done) {
     const auto attempt = std::make_shared<std::optional<Switching>>();
-    attempt->emplace(
-        loop, proxy, connect, Switching::Options{.switches_by_200 = true},
-        [attempt, done = std::move(done), name = host_header(proxy)](core::Result<Switched> switched) {
-          if (switched.ok()) return done(std::move(switched->stream));
-          done(core::Error{core::Errc::rejected,
-                           "no connection through the proxy " + name + ": " + switched.error().detail});
-        });
+    attempt->emplace(loop, proxy, connect, Switching::Options{.switches_by_200 = true},
+                     [attempt, done = std::move(done),
+                      name = host_header(proxy)](core::Result<Switched> switched) mutable {
+                       if (switched.ok()) return done(std::move(switched->stream));
+                       done(core::Error{core::Errc::rejected, "no connection through the proxy " + name +
+                                                                  ": " + switched.error().detail});
+                     });
   };
 }
 

@@ -109,7 +109,7 @@ struct Switching::State {
     limit.reset();
     connecting.reset();
     stream.reset();
-    const auto tell = std::exchange(done, nullptr);
+    auto tell = std::exchange(done, nullptr);
     if (tell) tell(std::move(result));
   }
 

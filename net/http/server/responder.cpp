@@ -34,7 +34,7 @@ void Exchange::lose() {
   gone = true;
   const auto dropped_drained = std::exchange(on_drained, nullptr);
   const auto tell = std::exchange(on_gone, nullptr);
-  const auto reader = std::exchange(on_body, nullptr);
+  auto reader = std::exchange(on_body, nullptr);
   if (tell) tell();
   if (reader) reader(kBodyCutOff);
 }

@@ -65,7 +65,7 @@ struct Dial::State {
     attempts.clear();
     next_turn.disarm();
     limit.disarm();
-    const auto tell = std::exchange(done, {});
+    auto tell = std::exchange(done, {});
     tell(std::move(result));
   }
 };

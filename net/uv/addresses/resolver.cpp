@@ -32,7 +32,7 @@ struct Resolve::State {
   }
   // `done` may destroy this object.
   void finish(core::Result<std::vector<Address>> result) {
-    const auto tell = std::exchange(done, {});
+    auto tell = std::exchange(done, {});
     tell(std::move(result));
   }
   void on_answer(Lookups::Found found) {

@@ -132,9 +132,9 @@ class Player {
 
  private:
   void open_pool() {
-    const auto vet = [](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+    const auto vet = [](net::rpc::Connection& server, net::uv::Done<core::Unit> done) {
       server.request(cs::AskStatus::kMethod, core::to_compact_json(cs::AskStatus{true}), 30s,
-                     [done](const core::Result<core::Bytes>& body) {
+                     [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
                        done(body.ok() ? core::ok_status() : body.error());
                      });
     };

@@ -130,13 +130,14 @@ void follow(net::http::Client& client, const Target& server, const std::string& 
 void send(net::http::Client& client, const Target& server, HttpRequest request,
           net::uv::Done<net::http::Response> done) {
   if (server.retries > 0)
-    done = [&client, server, request, last = done](core::Result<net::http::Response> response) {
+    done = [&client, server, request,
+            last = std::move(done)](core::Result<net::http::Response> response) mutable {
       if (response.ok() && response->status == 200) return last(std::move(response));
       std::fprintf(stderr, "repeating %s: %s\n", request.target.c_str(),
                    (response.ok() ? response->body.text() : response.error().detail).c_str());
       auto again = server;
       --again.retries;
-      send(client, again, request, last);
+      send(client, again, request, std::move(last));
     };
   net::http::Outgoing out{.method = request.body.empty() ? net::http::Method::get : net::http::Method::put,
                           .target = std::move(request.target)};

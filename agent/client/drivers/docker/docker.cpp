@@ -48,14 +48,15 @@ Docker::Docker(net::uv::Loop& loop, Kind kind, config::DockerSettings settings,
            .files = files_,
            .log = log_,
            .podman = kind_.name == "podman"} {
-  kept.remove_with(kind_.name,
-                   lifetime_.guard([this](const auto& name, const auto& done) { remove_kept(name, done); }));
+  kept.remove_with(kind_.name, lifetime_.guard([this](const auto& name, auto done) {
+    remove_kept(name, std::move(done));
+  }));
 }
 
-void Docker::remove_kept(const std::string& name, const net::uv::Done<core::Unit>& done) {
+void Docker::remove_kept(const std::string& name, net::uv::Done<core::Unit> done) {
   if (!settings_.remove_containers) return done(core::ok_status());
   engine_.ask({.method = net::http::Method::delete_, .target = "/containers/" + name + "?force=1&v=1"},
-              [done](const Result<core::Bytes>& answer) {
+              [done = std::move(done)](const Result<core::Bytes>& answer) mutable {
                 done(answer.ok() || answer.error().code == core::Errc::not_found ? core::ok_status()
                                                                                  : answer.error());
               });

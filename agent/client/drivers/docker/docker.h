@@ -46,7 +46,7 @@ class Docker final : public Driver, public images::Exporter {
   void set_policy(core::container::Policy policy);
 
  private:
-  void remove_kept(const std::string& name, const net::uv::Done<core::Unit>& done);
+  void remove_kept(const std::string& name, net::uv::Done<core::Unit> done);
   void look();
   void look_closely();
   void take(const docker::EngineFound& found);

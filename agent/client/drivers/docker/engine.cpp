@@ -88,7 +88,7 @@ Engine::Call Engine::ask(Asked asked, Answered done) { return stream(std::move(a
 Engine::Call Engine::stream(Asked asked, OnPiece on_piece, Answered done) {
   return http_.stream(
       endpoint_.server, outgoing(std::move(asked)), {}, std::move(on_piece),
-      [endpoint = endpoint_, done = std::move(done)](const Result<net::http::Response>& response) {
+      [endpoint = endpoint_, done = std::move(done)](const Result<net::http::Response>& response) mutable {
         done(outcome(endpoint, response));
       });
 }

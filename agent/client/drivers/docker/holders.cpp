@@ -81,11 +81,11 @@ void Holders::replace(const Group& group, int tries) {
 }
 
 void Holders::finish(const std::string& name, const core::Status& status) {
-  const auto waiting = std::exchange(waiting_[name], {});
+  auto waiting = std::exchange(waiting_[name], {});
   waiting_.erase(name);
   if (const auto users = users_.find(name); users == users_.end() || users->second <= 0)
     remove(name);  // all tasks have ended meanwhile
-  for (const auto& done : waiting) {
+  for (auto& done : waiting) {
     if (status.ok())
       done(core::Unit{});
     else

@@ -64,8 +64,7 @@ void Hub::release(const std::string& id, std::function<void()> done) {
       LOG(log, warn, "cannot remove a container; will retry", {"container", id}, {"error", status.error()});
     done();
   };
-  const auto submitted = worker(id).submit([this, id] { return containers_.release(id); }, released);
-  if (!submitted.ok()) loop_.defer([released, submitted] { released(submitted); });
+  worker(id).submit_or_defer([this, id] { return containers_.release(id); }, released);
 }
 
 // A container that runs without a task is ended with the other orphans, at the agent's start.

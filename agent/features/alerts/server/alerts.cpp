@@ -113,7 +113,7 @@ core::health::AlertsStatus Alerts::stored_status() const {
 
 void Alerts::status(bool stale, net::uv::Done<core::health::AlertsStatus> done) {
   if (stale) return done(stored_status());
-  deps_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& current) {
+  deps_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& current) mutable {
     current.ok() ? done(stored_status()) : done(current.error());
   }));
 }
@@ -136,7 +136,7 @@ void Alerts::seal(const std::string& name, const core::health::ReceiverRequest& 
     return done(core::invalid("the CA has no certificate in PEM format"));
   deps_.secrets.when_ready(
       lifetime_.guard([this, receiver = *receiver, plain = core::to_json(destination),
-                       replace = request.replace, done = std::move(done)](const core::Status& ready) {
+                       replace = request.replace, done = std::move(done)](const core::Status& ready) mutable {
         if (!ready.ok()) return done(ready.error());
         const auto sealed = deps_.secrets.seal(core::health::destination_variable(receiver.name), plain);
         if (!sealed.ok()) return done(sealed.error());
@@ -147,21 +147,21 @@ void Alerts::seal(const std::string& name, const core::health::ReceiverRequest& 
 // A follower may not have applied a receiver that was just added. Without a leader, the test shows what this
 // server can still send.
 void Alerts::test(const std::string& name, net::uv::Done<core::Unit> done) {
-  auto send = lifetime_.guard([this, name, done = std::move(done)](const auto&) {
+  auto send = lifetime_.guard([this, name, done = std::move(done)](const auto&) mutable {
     if (const auto sent = send_test(name, done); !sent.ok()) done(sent);
   });
   if (has_block(name) || !deps_.driver.has_leader()) return send(core::ok_status());
-  deps_.queries.confirm(send);
+  deps_.queries.confirm(std::move(send));
 }
 
-core::Status Alerts::send_test(const std::string& name, const net::uv::Done<core::Unit>& done) {
+core::Status Alerts::send_test(const std::string& name, net::uv::Done<core::Unit>& done) {
   const auto rules = alert::rules_of(configured_, *deps_.driver.view());
   const auto rule = std::ranges::find(rules, name, [](const alert::Rule& one) { return one.sender.rule; });
   if (rule == rules.end())
     return core::Error{core::Errc::not_found, "this server has no alert block " + core::quoted(name) +
                                                   ", and no stored receiver of that name"};
   TRY(const auto to, destination_of(name));
-  const auto finish = [done](const std::string& error) {
+  const auto finish = [done = net::uv::SharedDone(std::move(done))](const std::string& error) {
     done(error.empty() ? core::ok_status() : core::Error{core::Errc::unavailable, error});
   };
   const auto then_ping = [this, to, finish](const alert::Posted& posted) {

@@ -40,7 +40,8 @@ class Alerts final : public FeatureRole {
   core::Result<core::health::Destination> destination_of(const std::string& name) const;
   Deliveries::Done answer_to(std::uint64_t ticket);
   void write_mark(core::WallTime at);
-  core::Status send_test(const std::string& name, const net::uv::Done<core::Unit>& done);
+  // Takes `done` only if it succeeds.
+  core::Status send_test(const std::string& name, net::uv::Done<core::Unit>& done);
   core::health::AlertsStatus stored_status() const;
 
   Dependencies deps_;

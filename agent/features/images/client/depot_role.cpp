@@ -75,7 +75,7 @@ std::unique_ptr<SetupStep> DepotRole::get(const core::model::ImageKey& image,
 void DepotRole::login(const core::AllocId& alloc, const std::string& registry,
                       net::uv::Done<core::model::RegistryLogin> done) {
   link_.ask(core::model::FetchRegistryLogin{alloc, registry}, kLoginAnswerTime,
-            [done = std::move(done)](const core::Result<core::Bytes>& body) {
+            [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
               done(net::rpc::decoded<core::model::RegistryLogin>(body));
             });
 }
@@ -83,7 +83,7 @@ void DepotRole::login(const core::AllocId& alloc, const std::string& registry,
 void DepotRole::find_kept(const core::AllocId& alloc, const std::string& name,
                           net::uv::Done<core::model::ImageKey> done) {
   link_.ask(core::model::FindKeptImage{alloc, name}, kLoginAnswerTime,
-            [done = std::move(done)](const core::Result<core::Bytes>& body) {
+            [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
               if (body.ok()) return done(net::rpc::decoded<core::model::ImageKey>(body));
               const auto& error = body.error();
               if (error.code == core::Errc::not_found) return done(error);
@@ -100,7 +100,7 @@ void DepotRole::export_with(FindExporter find) {
 void DepotRole::missing(const std::string& ns, depot::Blobs blobs, net::uv::Done<depot::Missing> done) {
   machine_.tell(depot::Uploading{ns, blobs});
   writer_.submit([store = store_, ns, blobs = std::move(blobs)] { return store.missing(ns, blobs, false); },
-                 [this, done = std::move(done)](const core::Result<depot::Missing>& missing) {
+                 [this, done = std::move(done)](const core::Result<depot::Missing>& missing) mutable {
                    if (missing.ok() && missing->shortage > 0)
                      machine_.tell(depot::NeedRoom{missing->shortage});
                    done(missing);

@@ -51,7 +51,7 @@ LookupOutlets ImageLookups::outlets_of(Lookup& lookup) {
             else
               lookup.state.error = facts.error().detail;
             // Destroy the SetupStep, which holds the image, only later: this callback is running inside it.
-            loop_.defer([work = std::shared_ptr<SetupStep>(std::move(lookup.work))] {});
+            loop_.defer([work = std::move(lookup.work)] {});
           }};
 }
 

@@ -18,7 +18,7 @@ core::Result<core::Bytes> registry_login_in(const core::Result<core::server::Que
 }
 
 void answer_registry_login(ServerDriver& driver, Queries& queries, core::ByteView body,
-                           const net::uv::Done<core::Bytes>& done) {
+                           net::uv::Done<core::Bytes> done) {
   const auto variable = [&]() -> core::Result<std::optional<core::model::VariableKey>> {
     TRY(const auto asked, core::from_json<core::model::FetchRegistryLogin>(body));
     TRY(core::server::check_node(*driver.view(), asked.node, asked.secret_id));
@@ -26,9 +26,10 @@ void answer_registry_login(ServerDriver& driver, Queries& queries, core::ByteVie
   }();
   if (!variable.ok()) return done(variable.error());
   if (!*variable) return done(core::to_json(core::model::RegistryLogin{}));
-  queries.ask(
-      {.request = core::server::GetVariable{(*variable)->path}, .ns = (*variable)->ns, .stale = true},
-      [done](const core::Result<core::server::QueryAnswer>& answer) { done(registry_login_in(answer)); });
+  queries.ask({.request = core::server::GetVariable{(*variable)->path}, .ns = (*variable)->ns, .stale = true},
+              [done = std::move(done)](const core::Result<core::server::QueryAnswer>& answer) mutable {
+                done(registry_login_in(answer));
+              });
 }
 
 core::Result<core::Bytes> listed_images(const core::model::StateView& view,
@@ -52,15 +53,18 @@ class ImageService final : public FeatureService {
  public:
   explicit ImageService(const ServiceParts& parts) : parts_(parts) {}
 
-  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+  bool answer(std::uint16_t method, core::ByteView body, net::uv::Done<core::Bytes>& done) override {
     if (method == core::model::ListNodeImages::kMethod)
-      answer_from_current_state<core::model::ListNodeImages>(parts_.driver, body, done, listed_images);
+      answer_from_current_state<core::model::ListNodeImages>(parts_.driver, body, std::move(done),
+                                                             listed_images);
     else if (method == core::model::LocateImage::kMethod)
-      answer_from_current_state<core::model::LocateImage>(parts_.driver, body, done, located_image);
+      answer_from_current_state<core::model::LocateImage>(parts_.driver, body, std::move(done),
+                                                          located_image);
     else if (method == core::model::FindKeptImage::kMethod)
-      answer_from_current_state<core::model::FindKeptImage>(parts_.driver, body, done, found_kept_image);
+      answer_from_current_state<core::model::FindKeptImage>(parts_.driver, body, std::move(done),
+                                                            found_kept_image);
     else if (method == core::model::FetchRegistryLogin::kMethod)
-      answer_registry_login(parts_.driver, parts_.queries, body, done);
+      answer_registry_login(parts_.driver, parts_.queries, body, std::move(done));
     else
       return false;
     return true;

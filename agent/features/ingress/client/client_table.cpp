@@ -51,10 +51,10 @@ std::optional<core::server::QueryRequest> query_for_ingress(const core::tmpl::Ne
 
 }  // namespace
 
-void close_proxy(const LocalNode& node, core::Duration time, const std::function<void()>& done) {
+void close_proxy(const LocalNode& node, core::Duration time, std::move_only_function<void()> done) {
   auto* const role = find_role<IngressRole>(node);
   auto* const care = role != nullptr ? role->proxy_care() : nullptr;
-  care != nullptr ? care->close(time, done) : done();
+  care != nullptr ? care->close(time, std::move(done)) : done();
 }
 
 }  // namespace agent::client

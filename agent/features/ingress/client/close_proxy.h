@@ -12,6 +12,6 @@ class LocalNode;
 
 // Refuses new connections from other machines for `time`; zero ends that. Calls `done` also if the node has
 // no proxy, or cannot close its ports.
-void close_proxy(const LocalNode& node, core::Duration time, const std::function<void()>& done);
+void close_proxy(const LocalNode& node, core::Duration time, std::move_only_function<void()> done);
 
 }  // namespace agent::client

@@ -115,37 +115,37 @@ void ProxyCareDriver::start(core::CallId call, const Care::HoldImage& request) {
 }
 
 void ProxyCareDriver::start(core::CallId call, const Care::CloseSilent& request) {
-  const net::uv::Done<core::Unit> done = lifetime_.guard([this, call](const core::Status& closed) {
+  net::uv::Done<core::Unit> done = lifetime_.guard([this, call](const core::Status& closed) {
     if (!closed.ok() && !std::exchange(warned_of_connections_, true))
       LOG(log_, warn, "silent connections stay open until the proxy's read timeout",
           {"error", closed.error()});
     care_.reply_to<Care::Replied>(call)(closed);
   });
-  const auto submitted = node_.slow_worker().submit(
-      [request, now = loop_.wall()] { return close_silent_connections(request.proxy, now); }, done);
-  if (!submitted.ok()) done(submitted.error());
+  node_.slow_worker().submit_or_refuse(
+      [request, now = loop_.wall()] { return close_silent_connections(request.proxy, now); },
+      std::move(done));
 }
 
 void ProxyCareDriver::start(core::CallId call, const Care::ClosePorts& request) {
   change_ports(request, care_.reply_to<Care::Replied>(call));
 }
 
-void ProxyCareDriver::close(core::Duration time, const std::function<void()>& done) {
+void ProxyCareDriver::close(core::Duration time, std::move_only_function<void()> done) {
   for (const auto& [id, runner] : node_.runners())
     if (const auto listener = proxies_.contains(id) ? listener_of_proxy(runner) : std::nullopt)
-      return change_ports({*listener, time, true}, [done](const core::Status&) { done(); });
+      return change_ports({*listener, time, true},
+                          [done = std::move(done)](const core::Status&) mutable { done(); });
   done();
 }
 
-void ProxyCareDriver::change_ports(const Care::ClosePorts& request, const net::uv::Done<core::Unit>& then) {
+void ProxyCareDriver::change_ports(const Care::ClosePorts& request, net::uv::Done<core::Unit> then) {
   if (!ports_worker_) ports_worker_.emplace(loop_, net::uv::Worker::Options{.name = "proxy-ports"});
-  const net::uv::Done<core::Unit> done = lifetime_.guard([this, then](const core::Status& closed) {
-    if (!closed.ok()) LOG(log_, debug, "the proxy's ports stay as they are", {"error", closed.error()});
-    then(closed);
-  });
-  if (const auto submitted = ports_worker_->submit([request] { return close_ports(request); }, done);
-      !submitted.ok())
-    done(submitted.error());
+  net::uv::Done<core::Unit> done =
+      lifetime_.guard([this, then = std::move(then)](const core::Status& closed) mutable {
+        if (!closed.ok()) LOG(log_, debug, "the proxy's ports stay as they are", {"error", closed.error()});
+        then(closed);
+      });
+  ports_worker_->submit_or_refuse([request] { return close_ports(request); }, std::move(done));
 }
 
 void ProxyCareDriver::start(core::CallId call, const Care::ProbeRoutes& request) {

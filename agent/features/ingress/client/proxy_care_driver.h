@@ -14,14 +14,14 @@ class ProxyCareDriver {
   ProxyCareDriver(net::uv::Loop& loop, NodeDriver& node, const core::Logger& logger);
 
   // See close_proxy().
-  void close(core::Duration time, const std::function<void()>& done);
+  void close(core::Duration time, std::move_only_function<void()> done);
 
  private:
   using Care = core::client::ProxyCare;
 
   void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
   void carry_out(Care::Output& out);
-  void change_ports(const Care::ClosePorts& request, const net::uv::Done<core::Unit>& then);
+  void change_ports(const Care::ClosePorts& request, net::uv::Done<core::Unit> then);
   void start(core::CallId call, const Care::HoldImage& request);
   void start(core::CallId call, const Care::CloseSilent& request);
   void start(core::CallId call, const Care::ClosePorts& request);

@@ -93,7 +93,7 @@ void ReleaseReporter::observe(const core::AllocId& id, const core::client::Alloc
 }
 
 void ReleaseReporter::start(core::CallId call, const Watcher::FetchOrders& request) {
-  const net::uv::Done<Watcher::Orders> done = watcher_.reply_to<Watcher::Replied>(call);
+  net::uv::Done<Watcher::Orders> done = watcher_.reply_to<Watcher::Replied>(call);
   const auto& node = node_.node();
   query_ = std::make_shared<core::server::Cancellation>();
   servers_.query(
@@ -105,12 +105,14 @@ void ReleaseReporter::start(core::CallId call, const Watcher::FetchOrders& reque
        .sender = {node.id, node.secret_id,
                   core::model::workload_of(*node_.alloc(request.proxy), core::ingress::kProxyTask)},
        .cancellation = query_},
-      [done](const core::Result<core::server::QueryAnswer>& answer) { done(release_orders(answer)); });
+      [done = std::move(done)](const core::Result<core::server::QueryAnswer>& answer) mutable {
+        done(release_orders(answer));
+      });
 }
 
 void ReleaseReporter::start(core::CallId call, const Watcher::ReadLog& request) {
   using Requests = std::vector<core::ingress::EndedRequest>;
-  const net::uv::Done<Requests> done = watcher_.reply_to<Watcher::Replied>(call);
+  net::uv::Done<Requests> done = watcher_.reply_to<Watcher::Replied>(call);
   worker_.submit(
       [log = log_, look_back = request.look_back,
        directory = node_.directory(request.proxy).path()]() -> core::Result<Requests> {
@@ -118,12 +120,12 @@ void ReleaseReporter::start(core::CallId call, const Watcher::ReadLog& request) 
         if (look_back) log->rewind();
         return core::ingress::read_ended_requests(log->read_on(root.number(), directory));
       },
-      done);
+      std::move(done));
 }
 
 // The body is read only to see whether it is whole, and is discarded.
 void ReleaseReporter::start(core::CallId call, const Watcher::SendProbe& request) {
-  const net::uv::Done<Watcher::ProbeAnswer> done = watcher_.reply_to<Watcher::Replied>(call);
+  net::uv::Done<Watcher::ProbeAnswer> done = watcher_.reply_to<Watcher::Replied>(call);
   const auto server = core::parse_host_port(request.probe.address, 0);
   if (!server.ok()) return done(server.error());
   auto outgoing = probe_request(request);
@@ -153,15 +155,16 @@ void ReleaseReporter::start(core::CallId call, const Watcher::SendProbe& request
       [arrived, read_no_more](core::ByteView piece) {
         if ((arrived->bytes += piece.size()) > kProbedBodyRead) read_no_more();
       },
-      [done, arrived](const core::Result<net::http::Response>& answer) {
+      [done = std::move(done), arrived](const core::Result<net::http::Response>& answer) mutable {
         done(probe_answer(answer, arrived->status));
       });
 }
 
 void ReleaseReporter::start(core::CallId call, const Watcher::Report& request) {
-  const net::uv::Done<core::Unit> done = watcher_.reply_to<Watcher::Replied>(call);
-  servers_.command(core::server::ReportReleases{node_.node().id, node_.node().secret_id, request.samples},
-                   [done](const core::Result<core::server::Answer>&) { done(core::Unit{}); });
+  net::uv::Done<core::Unit> done = watcher_.reply_to<Watcher::Replied>(call);
+  servers_.command(
+      core::server::ReportReleases{node_.node().id, node_.node().secret_id, request.samples},
+      [done = std::move(done)](const core::Result<core::server::Answer>&) mutable { done(core::Unit{}); });
 }
 
 }  // namespace agent::client

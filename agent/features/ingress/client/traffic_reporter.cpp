@@ -55,24 +55,25 @@ void TrafficReporter::observe(const core::AllocId& id, const core::client::Alloc
   if (!run.alloc.empty() || meter_.machine().run().alloc == id) meter_.tell(run);
 }
 
-void TrafficReporter::ask_proxy(const core::AllocId& id, const Done& done) {
+void TrafficReporter::ask_proxy(const core::AllocId& id, Done done) {
   using Answer = core::Result<net::http::Response>;
   const auto get = [this, port = metrics_port(*node_.alloc(id))](const char* target,
                                                                  net::uv::Done<net::http::Response> then) {
     client_.send({"127.0.0.1", port}, {.target = target, .timeout = 2 * core::ingress::kReadingsApart},
                  std::move(then));
   };
-  get(core::ingress::kMetricsTarget, [=, this](const Answer& counts) {
+  get(core::ingress::kMetricsTarget, [=, this, done = std::move(done)](const Answer& counts) mutable {
     if (!counts.ok() || counts->status != 200)
       return done(core::Error{core::Errc::unavailable, "the proxy does not answer"});
-    get(core::ingress::kRejectedTarget, [this, id, done, text = counts->body.text()](const Answer& rejected) {
-      read_files(id, {text, rejected.ok() ? rejected->body.text() : ""}, done);
-    });
+    get(core::ingress::kRejectedTarget,
+        [this, id, done = std::move(done), text = counts->body.text()](const Answer& rejected) mutable {
+          read_files(id, {text, rejected.ok() ? rejected->body.text() : ""}, std::move(done));
+        });
   });
 }
 
-void TrafficReporter::read_files(const core::AllocId& id, core::ingress::ProxyTexts texts, const Done& done) {
-  const auto submitted = node_.slow_worker().submit(
+void TrafficReporter::read_files(const core::AllocId& id, core::ingress::ProxyTexts texts, Done done) {
+  node_.slow_worker().submit_or_refuse(
       [texts = std::move(texts), log = log_,
        directory = node_.directory(id).path()]() mutable -> core::Result<core::ingress::ProxyReading> {
         TRY(const auto root, paths::open_root(directory));
@@ -84,8 +85,7 @@ void TrafficReporter::read_files(const core::AllocId& id, core::ingress::ProxyTe
         texts.log = log->read_on(root.number(), directory);
         return core::ingress::read_proxy(texts);
       },
-      done);
-  if (!submitted.ok()) done(submitted.error());
+      std::move(done));
 }
 
 std::vector<core::metrics::Counter> TrafficReporter::counters_for(const core::usage::RouteKey& route) {

@@ -23,8 +23,8 @@ class TrafficReporter {
   using Done = net::uv::Done<core::ingress::ProxyReading>;
 
   void observe(const core::AllocId& id, const core::client::AllocRunner* runner);
-  void ask_proxy(const core::AllocId& id, const Done& done);
-  void read_files(const core::AllocId& id, core::ingress::ProxyTexts texts, const Done& done);
+  void ask_proxy(const core::AllocId& id, Done done);
+  void read_files(const core::AllocId& id, core::ingress::ProxyTexts texts, Done done);
   void publish(std::vector<core::usage::RouteSample> samples);
   std::vector<core::metrics::Counter> counters_for(const core::usage::RouteKey& route);
 

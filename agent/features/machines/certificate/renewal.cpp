@@ -64,36 +64,38 @@ void Renewal::start(core::CallId call, const Machine::Sign&) {
 
 // A server signs its certificate itself here too, since only it knows its `tls.subject_alt_names`.
 void Renewal::start(core::CallId call, const Machine::Ask&) {
-  const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
+  net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
   const auto public_key = own_public_key(config_);
   if (!public_key.ok()) return done(public_key.error());
   const core::server::AskCertificate ask{
       .secret = {}, .name = config_.node_name, .address = config_.advertise.http, .public_key = *public_key};
-  const auto issued = lifetime_.guard([this, done](const core::Result<std::string>& certificate) {
+  auto issued = lifetime_.guard([this, done = std::move(done)](
+                                    const core::Result<std::string>& certificate) mutable {
     done(install(certificate.ok() && roles_.server != nullptr ? sign_own_certificate(config_) : certificate));
   });
   if (roles_.server != nullptr)
-    return enrollment_of(*roles_.server).authority->renew(ask, core::server::MemberRole::server, issued);
-  roles_.client->ask_servers(core::server::kRenewCertificate, core::to_compact_json(ask), issued);
+    return enrollment_of(*roles_.server)
+        .authority->renew(ask, core::server::MemberRole::server, std::move(issued));
+  roles_.client->ask_servers(core::server::kRenewCertificate, core::to_compact_json(ask), std::move(issued));
 }
 
 void Renewal::start(core::CallId call, const core::server::AskStanding& ask) {
-  const net::uv::Done<core::server::Standing> done = machine_.reply_to<Machine::Replied>(call);
+  net::uv::Done<core::server::Standing> done = machine_.reply_to<Machine::Replied>(call);
   if (roles_.server == nullptr)
     return roles_.client->ask_servers(
         core::server::kAskStanding, core::to_compact_json(ask),
-        [done](const core::Result<core::Bytes>& body) {
+        [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
           done(body.ok() ? core::from_json<core::server::Standing>(*body) : body.error());
         });
   const auto member = own_member(config_);
-  member.ok() ? enrollment_of(*roles_.server).ca_rotation->standing(*member, true, ask, done)
+  member.ok() ? enrollment_of(*roles_.server).ca_rotation->standing(*member, true, ask, std::move(done))
               : done(member.error());
 }
 
 void Renewal::start(core::CallId call, const Machine::Adopt& adopt) {
-  const net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
+  net::uv::Done<core::Unit> done = machine_.reply_to<Machine::Replied>(call);
   if (adopt.step == core::server::AdoptionStep::trust) return done(trust(adopt.authorities));
-  enrollment_of(*roles_.server).ca_rotation->adopt(adopt, done);
+  enrollment_of(*roles_.server).ca_rotation->adopt(adopt, std::move(done));
 }
 
 void Renewal::check_certificate() { machine_.tell(Machine::Changed{}); }

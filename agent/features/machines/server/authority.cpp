@@ -68,7 +68,7 @@ bool Authority::knows(const std::string& member) const {
 }
 
 void Authority::current(net::uv::Done<CurrentState> done) {
-  deps_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& confirmed) {
+  deps_.queries.confirm(lifetime_.guard([this, done = std::move(done)](const auto& confirmed) mutable {
     confirmed.ok() ? done(deps_.driver.view()) : done(confirmed.error());
   }));
 }
@@ -77,12 +77,12 @@ void Authority::write(core::server::Command command, net::uv::Done<core::Unit> d
   if (writes_ >= core::limits::kEnrollmentsWaitingMax)
     return done(core::Error{core::Errc::busy, "too many machines are joining at once"});
   ++writes_;
-  deps_.forwarder.submit(
-      std::move(command),
-      lifetime_.guard([this, done = std::move(done)](const core::Result<core::server::Answer>& answer) {
-        --writes_;
-        done(answer.ok() ? core::ok_status() : answer.error());
-      }));
+  deps_.forwarder.submit(std::move(command),
+                         lifetime_.guard([this, done = std::move(done)](
+                                             const core::Result<core::server::Answer>& answer) mutable {
+                           --writes_;
+                           done(answer.ok() ? core::ok_status() : answer.error());
+                         }));
 }
 
 void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t uses, std::string node_pool,
@@ -96,9 +96,10 @@ void Authority::make_ticket(MemberRole role, core::Duration ttl, std::uint64_t u
                                           {expires.ns - expires.ns % std::nano::den}, uses),
                  core::server::format_ticket(text)};
   made.ticket.node_pool = std::move(node_pool);
-  write(core::server::IssueTicket{made.ticket}, [made, done = std::move(done)](const core::Status& status) {
-    status.ok() ? done(made) : done(status.error());
-  });
+  write(core::server::IssueTicket{made.ticket},
+        [made, done = std::move(done)](const core::Status& status) mutable {
+          status.ok() ? done(made) : done(status.error());
+        });
 }
 
 void Authority::revoke_ticket(const std::string& id, net::uv::Done<core::Unit> done) {
@@ -160,16 +161,17 @@ void Authority::admit(const core::server::AskCertificate& ask, const std::string
   const auto requested = member_for(ask);
   if (!requested.ok()) return done(requested.error());
   const core::server::AdmitMember command{core::server::ticket_digest(ask.secret), *requested, from};
-  const auto answer = [this, done, id = requested->id,
-                       key = ask.public_key](const core::Result<CurrentState>& state) {
-    done(state.ok() ? admission(**state, id, key) : state.error());
-  };
-  current([=, this](const core::Result<CurrentState>& state) {
+  current([this, command, id = requested->id, key = ask.public_key,
+           done = std::move(done)](const core::Result<CurrentState>& state) mutable {
     if (!state.ok()) return done(state.error());
     if (const auto tried = core::server::decide(command, **state, deps_.loop.wall()); !tried.ok())
       return done(tried.error());
-    write(command,
-          [=, this](const core::Status& status) { status.ok() ? current(answer) : done(status.error()); });
+    write(command, [this, id, key, done = std::move(done)](const core::Status& status) mutable {
+      if (!status.ok()) return done(status.error());
+      current([this, id, key, done = std::move(done)](const core::Result<CurrentState>& after) mutable {
+        done(after.ok() ? admission(**after, id, key) : after.error());
+      });
+    });
   });
 }
 
@@ -178,10 +180,10 @@ void Authority::renew(const core::server::AskCertificate& ask, MemberRole role,
   auto member = member_for(ask);
   if (!member.ok()) return done(member.error());
   member->role = role;
-  write(core::server::RenewMember{*member},
-        [this, member = *member, key = ask.public_key, done = std::move(done)](const core::Status& status) {
-          done(status.ok() ? certify(member, key) : status.error());
-        });
+  write(core::server::RenewMember{*member}, [this, member = *member, key = ask.public_key,
+                                             done = std::move(done)](const core::Status& status) mutable {
+    done(status.ok() ? certify(member, key) : status.error());
+  });
 }
 
 // Servers sign their own certificates, so a caller over RPC gets a client certificate.

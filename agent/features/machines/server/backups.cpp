@@ -120,15 +120,16 @@ void Backups::seal_keys(net::uv::Done<core::Unit> done) {
 }
 
 void Backups::write_kit(const std::string& public_key, core::Index renews, net::uv::Done<core::Unit> done) {
-  deps_.wrapping.gather(lifetime_.guard([this, public_key, renews, done](const core::Status& gathered) {
-    if (!gathered.ok()) return done(gathered);
-    const auto sealed = sealed_kit(public_key);
-    if (!sealed.ok()) return done(sealed.error());
-    deps_.forwarder.submit(core::server::SealRecoveryKit{{{public_key, *sealed}, renews}},
-                           lifetime_.guard([done](const auto& written) {
-                             done(written.ok() ? core::ok_status() : written.error());
-                           }));
-  }));
+  deps_.wrapping.gather(lifetime_.guard(
+      [this, public_key, renews, done = std::move(done)](const core::Status& gathered) mutable {
+        if (!gathered.ok()) return done(gathered);
+        const auto sealed = sealed_kit(public_key);
+        if (!sealed.ok()) return done(sealed.error());
+        deps_.forwarder.submit(core::server::SealRecoveryKit{{{public_key, *sealed}, renews}},
+                               lifetime_.guard([done = std::move(done)](const auto& written) mutable {
+                                 done(written.ok() ? core::ok_status() : written.error());
+                               }));
+      }));
 }
 
 void Backups::start(const backup::Submit& work) {

@@ -22,23 +22,25 @@ net::secure::Key key_derived_from(const std::string& authority_key, const std::s
 
 }  // namespace
 
-void CaRotation::submit(core::server::Command command, const Finished& done) {
-  deps_.forwarder.submit(std::move(command),
-                         lifetime_.guard([done](const core::Result<core::server::Answer>& answer) {
-                           done(answer.ok() ? core::ok_status() : answer.error());
-                         }));
+void CaRotation::submit(core::server::Command command, Finished done) {
+  deps_.forwarder.submit(
+      std::move(command),
+      lifetime_.guard([done = std::move(done)](const core::Result<core::server::Answer>& answer) mutable {
+        done(answer.ok() ? core::ok_status() : answer.error());
+      }));
 }
 
 void CaRotation::status(Report done) {
-  deps_.authority.current([done = std::move(done)](const auto& state) {
+  deps_.authority.current([done = std::move(done)](const auto& state) mutable {
     state.ok() ? done(core::server::ca_rotation_status(**state)) : done(state.error());
   });
 }
 
 void CaRotation::cancel(Report done) {
-  submit(core::server::CancelCaRotation{}, [this, done = std::move(done)](const core::Status& cancelled) {
-    cancelled.ok() ? status(done) : done(cancelled.error());
-  });
+  submit(core::server::CancelCaRotation{},
+         [this, done = std::move(done)](const core::Status& cancelled) mutable {
+           cancelled.ok() ? status(std::move(done)) : done(cancelled.error());
+         });
 }
 
 // The key is on disk before the log names its certificate.
@@ -61,11 +63,11 @@ core::Result<core::server::RotateCa> CaRotation::prepare_rotation(const core::mo
 }
 
 void CaRotation::begin(bool force, Report done) {
-  deps_.authority.current(lifetime_.guard([this, force, done = std::move(done)](const auto& state) {
+  deps_.authority.current(lifetime_.guard([this, force, done = std::move(done)](const auto& state) mutable {
     const auto command = state.ok() ? prepare_rotation(**state, force) : state.error();
     if (!command.ok()) return done(command.error());
-    submit(*command, [this, next = command->next, done](const core::Status& begun) {
-      if (begun.ok()) return status(done);
+    submit(*command, [this, next = command->next, done = std::move(done)](const core::Status& begun) mutable {
+      if (begun.ok()) return status(std::move(done));
       // Delete the new key only if the command was rejected. After any other error the command may still be
       // in the log.
       if (const auto key = key_of(next); key.ok() && begun.error().code == core::Errc::rejected)
@@ -82,13 +84,14 @@ void CaRotation::standing(const std::string& member, bool own, const core::serve
     return core::server::standing_of(*deps_.driver.view(), member, own && deps_.driver.leads());
   };
   if (auto local = read(); core::server::answers_locally(ask, local)) return done(std::move(local));
-  const Finished confirm = [this, read, done](const core::Status& reported) {
+  Finished confirm = [this, read, done = std::move(done)](const core::Status& reported) mutable {
     if (!reported.ok()) return done(reported.error());
-    deps_.authority.current(lifetime_.guard(
-        [read, done](const auto& state) { state.ok() ? done(read()) : done(state.error()); }));
+    deps_.authority.current(lifetime_.guard([read, done = std::move(done)](const auto& state) mutable {
+      state.ok() ? done(read()) : done(state.error());
+    }));
   };
   ask.completed == 0 ? confirm(core::Unit{})
-                     : submit(core::server::CompleteCaStep{member, ask.completed}, confirm);
+                     : submit(core::server::CompleteCaStep{member, ask.completed}, std::move(confirm));
 }
 
 void CaRotation::answer_standing(const net::rpc::Inbound& inbound) {
@@ -136,59 +139,64 @@ core::Status CaRotation::use_files() {
   return deps_.authority.use(std::move(own));
 }
 
-void CaRotation::fetch_key(const std::string& authority, std::size_t failures, const Finished& done) {
+void CaRotation::fetch_key(const std::string& authority, std::size_t failures, Finished done) {
   if (key_of(authority).ok()) return done(core::Unit{});
   const core::Error missing{core::Errc::unavailable,
                             "no server has given the new CA's key yet. If the server that made it is lost, "
                             "run `nomad cluster rotate-ca -cancel`"};
   const auto servers = deps_.wire.others();
   if (servers.empty()) return done(missing);
-  deps_.peers.request({servers[failures % servers.size()]}, core::server::kFetchAuthorityKey, authority,
-                      {.timeout = kAuthorityKeyWithin},
-                      lifetime_.guard([=, this](const core::Result<core::Bytes>& answer) {
-                        const auto key = answer.ok() ? net::tls::key_for(authority, *answer) : answer.error();
-                        done(key.ok() ? add_key(*key) : missing);
-                      }));
+  deps_.peers.request(
+      {servers[failures % servers.size()]}, core::server::kFetchAuthorityKey, authority,
+      {.timeout = kAuthorityKeyWithin},
+      lifetime_.guard([=, this, done = std::move(done)](const core::Result<core::Bytes>& answer) mutable {
+        const auto key = answer.ok() ? net::tls::key_for(authority, *answer) : answer.error();
+        done(key.ok() ? add_key(*key) : missing);
+      }));
 }
 
-void CaRotation::keep_only(const net::secure::Key& gossip_key, const Finished& done) {
+void CaRotation::keep_only(const net::secure::Key& gossip_key, Finished done) {
   for (const auto& other : deps_.gossip_keys->keys().keys())
     if (!(other == gossip_key))
-      return deps_.gossip_keys->change(core::server::KeyringOp::remove, other,
-                                       lifetime_.guard([=, this](const core::Status& removed) {
-                                         removed.ok() ? keep_only(gossip_key, done) : done(removed);
-                                       }));
+      return deps_.gossip_keys->change(
+          core::server::KeyringOp::remove, other,
+          lifetime_.guard([=, this, done = std::move(done)](const core::Status& removed) mutable {
+            removed.ok() ? keep_only(gossip_key, std::move(done)) : done(removed);
+          }));
   done(core::Unit{});
 }
 
-void CaRotation::adopt(const core::server::CertificateRenewal::Adopt& adopt, const Finished& done) {
+void CaRotation::adopt(const core::server::CertificateRenewal::Adopt& adopt, Finished done) {
   using core::server::KeyringOp;
   using Step = core::server::AdoptionStep;
   if (adopt.step == Step::load_authority) return done(use_files());
-  if (adopt.step == Step::fetch_key) return fetch_key(adopt.standing.new_authority, adopt.failures, done);
+  if (adopt.step == Step::fetch_key)
+    return fetch_key(adopt.standing.new_authority, adopt.failures, std::move(done));
   const auto key = key_of(adopt.standing.new_authority);
   if (!key.ok()) return done(key.error());
   const auto gossip_key = key_derived_from(*key, "gossip key");
   auto* const ring = deps_.gossip_keys;
   switch (adopt.step) {
     case Step::install_gossip_key:
-      return ring == nullptr ? done(core::Unit{}) : ring->change(KeyringOp::install, gossip_key, done);
+      return ring == nullptr ? done(core::Unit{})
+                             : ring->change(KeyringOp::install, gossip_key, std::move(done));
     case Step::use_gossip_key:
-      return ring == nullptr ? done(core::Unit{}) : ring->change(KeyringOp::use, gossip_key, done);
+      return ring == nullptr ? done(core::Unit{}) : ring->change(KeyringOp::use, gossip_key, std::move(done));
     case Step::drop_old_gossip_keys:
-      return ring == nullptr ? done(core::Unit{}) : keep_only(gossip_key, done);
+      return ring == nullptr ? done(core::Unit{}) : keep_only(gossip_key, std::move(done));
     case Step::use_wrapping_key:
-      return deps_.wrapping.use(key_derived_from(*key, "wrapping key"), done);
+      return deps_.wrapping.use(key_derived_from(*key, "wrapping key"), std::move(done));
     case Step::drop_old_ca_key:
       return done(replace_pem(tls_.ca_key_file, *key));
     case Step::seal_kit:
-      return deps_.backups.seal_keys(done);
+      return deps_.backups.seal_keys(std::move(done));
     case Step::replace_root_key:
-      return submit(core::server::AddRootKey{.key = {.key = {}, .only_first = false, .rekey = true}}, done);
+      return submit(core::server::AddRootKey{.key = {.key = {}, .only_first = false, .rekey = true}},
+                    std::move(done));
     // A failed backup is recorded in the state, where `cluster rotate-ca` finds it. A backup that was already
     // in progress has the old keys, and gives an error.
     case Step::back_up:
-      return deps_.backups.save([done](const auto& saved) {
+      return deps_.backups.save([done = std::move(done)](const auto& saved) mutable {
         done(saved.ok() || saved.error().code == core::Errc::unsupported ? core::ok_status() : saved.error());
       });
     case Step::fetch_key:

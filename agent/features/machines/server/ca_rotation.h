@@ -50,7 +50,7 @@ class CaRotation {
   void standing(const std::string& member, bool own, const core::server::AskStanding& ask,
                 net::uv::Done<core::server::Standing> done);
   // Any step but `trust`, which clients take too.
-  void adopt(const core::server::CertificateRenewal::Adopt& adopt, const Finished& done);
+  void adopt(const core::server::CertificateRenewal::Adopt& adopt, Finished done);
 
   void answer_standing(const net::rpc::Inbound& inbound);
   void answer_key(const net::rpc::Inbound& inbound);
@@ -61,9 +61,9 @@ class CaRotation {
   core::Status add_key(const std::string& key);
   core::Status drop_key(const std::string& key);
   core::Status use_files();
-  void fetch_key(const std::string& authority, std::size_t failures, const Finished& done);
-  void keep_only(const net::secure::Key& gossip_key, const Finished& done);
-  void submit(core::server::Command command, const Finished& done);
+  void fetch_key(const std::string& authority, std::size_t failures, Finished done);
+  void keep_only(const net::secure::Key& gossip_key, Finished done);
+  void submit(core::server::Command command, Finished done);
 
   Dependencies deps_;
   std::string region_;

@@ -23,9 +23,9 @@ class MaintenanceService final : public FeatureService {
  public:
   explicit MaintenanceService(const ServiceParts& parts) : parts_(parts), uploads_(parts.data_dir) {}
 
-  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+  bool answer(std::uint16_t method, core::ByteView body, net::uv::Done<core::Bytes>& done) override {
     if (method == FetchMaintenanceOrder::kMethod)
-      answer_from_current_state<FetchMaintenanceOrder>(parts_.driver, body, done, order_of_client);
+      answer_from_current_state<FetchMaintenanceOrder>(parts_.driver, body, std::move(done), order_of_client);
     else if (method != FetchProgramPiece::kMethod)
       return false;
     else if (const auto begun = send_piece(body, done); !begun.ok())
@@ -43,11 +43,13 @@ class MaintenanceService final : public FeatureService {
     return *worker_;
   }
 
-  core::Status send_piece(core::ByteView body, const net::uv::Done<core::Bytes>& done) {
+  // Takes `done` only if it succeeds.
+  core::Status send_piece(core::ByteView body, net::uv::Done<core::Bytes>& done) {
     TRY(const auto asked, core::from_json<FetchProgramPiece>(body));
     TRY(core::server::check_node(*parts_.driver.view(), asked.node, asked.secret_id));
-    return worker().submit([uploads = uploads_, asked] { return uploads.piece(asked.digest, asked.offset); },
-                           done);
+    worker().submit_or_refuse(
+        [uploads = uploads_, asked] { return uploads.piece(asked.digest, asked.offset); }, std::move(done));
+    return core::ok_status();
   }
 
   ServiceParts parts_;

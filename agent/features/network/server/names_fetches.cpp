@@ -7,13 +7,13 @@
 namespace agent::server {
 
 void NamesFetches::fetch(const core::model::FetchNames& asked, core::Instant until,
-                         const net::uv::Done<core::Bytes>& done) {
+                         const net::uv::SharedDone<core::Bytes>& done) {
   driver_.work().run(core::server::Lane::watches,
                      lifetime_.guard([this, asked, until, done] { look(asked, until, done); }));
 }
 
 void NamesFetches::look(const core::model::FetchNames& asked, core::Instant until,
-                        const net::uv::Done<core::Bytes>& done) {
+                        const net::uv::SharedDone<core::Bytes>& done) {
   if (const auto known = core::server::check_node(*driver_.view(), asked.node, asked.secret_id); !known.ok())
     return done(known.error());
   if (const auto update = driver_.features().get<core::server::NameDirectory>().since(asked.place))

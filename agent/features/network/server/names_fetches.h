@@ -13,13 +13,13 @@ class NamesFetches {
   NamesFetches(net::uv::Loop& loop, ServerDriver& driver) : loop_(loop), driver_(driver) {}
 
   // Waits until there is something new, or until `until`. The node's secret is checked again before the
-  // answer.
+  // answer. `done` is shared because the work queue's callbacks must be copyable.
   void fetch(const core::model::FetchNames& asked, core::Instant until,
-             const net::uv::Done<core::Bytes>& done);
+             const net::uv::SharedDone<core::Bytes>& done);
 
  private:
   void look(const core::model::FetchNames& asked, core::Instant until,
-            const net::uv::Done<core::Bytes>& done);
+            const net::uv::SharedDone<core::Bytes>& done);
 
   net::uv::Loop& loop_;
   ServerDriver& driver_;

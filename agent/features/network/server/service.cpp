@@ -13,10 +13,12 @@ class NetworkService final : public FeatureService {
   explicit NetworkService(const ServiceParts& parts)
       : loop_(parts.loop), names_(parts.loop, parts.driver), peers_(parts.loop, parts.driver) {}
 
-  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+  bool answer(std::uint16_t method, core::ByteView body, net::uv::Done<core::Bytes>& done) override {
     if (method != core::model::FetchNames::kMethod) return false;
     const auto asked = decode_body<core::model::FetchNames>(body);
-    asked.ok() ? names_.fetch(*asked, loop_.now() + core::model::kNamesWait, done) : done(asked.error());
+    asked.ok()
+        ? names_.fetch(*asked, loop_.now() + core::model::kNamesWait, net::uv::SharedDone(std::move(done)))
+        : done(asked.error());
     return true;
   }
   void serve(net::rpc::Dispatcher& dispatcher) override { peers_.serve(dispatcher); }

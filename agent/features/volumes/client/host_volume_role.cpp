@@ -93,7 +93,8 @@ void HostVolumeRole::serve_transfer(transfer::NodeEnd::Request request, core::By
       [end = transfers_, request,
        place = node_->find_volume(request.ns, request.name).value_or(paths::Place{}), body = std::move(body),
        now = tools_.loop.wall()] { return end->answer(request, place, body, now); },
-      [this, step, imports = request.imports, done = std::move(done)](core::Result<core::Bytes> answer) {
+      [this, step, imports = request.imports,
+       done = std::move(done)](core::Result<core::Bytes> answer) mutable {
         // At `begin`, this starts the periodic passes, which remove the data of an abandoned import. At
         // `finish`, it reports the new trash entry.
         if (imports && (step == transfer::Step::begin || step == transfer::Step::finish))
@@ -110,7 +111,7 @@ void HostVolumeRole::serve_staging(transfer::Stager::Request request,
                        .contains({request.permitted.ns, request.permitted.name});
   tools_.worker.submit(
       [stager = stager_, request, now = tools_.loop.wall()] { return stager->answer(request, now); },
-      [this, done = std::move(done)](core::Result<transfer::Stager::Staged> answer) {
+      [this, done = std::move(done)](core::Result<transfer::Stager::Staged> answer) mutable {
         if (!answer.ok() || !answer->entry.empty()) report_trash();
         done(std::move(answer));
       });

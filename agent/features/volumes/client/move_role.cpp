@@ -63,12 +63,13 @@ void MoveRole::carry_out(core::CallId call, const Mover::Prepare& prepare) {
 }
 
 void MoveRole::carry_out(core::CallId call, const Mover::Copy& pass) {
-  const net::uv::Done<Mover::Sent> done = mover_.reply_to<Mover::Replied>(call);
+  const auto reply = [&] { return net::uv::Done<Mover::Sent>(mover_.reply_to<Mover::Replied>(call)); };
   const auto& order = pass.order;
-  const auto pulled = [done](const core::Status& status) {
+  auto pulled = [done = reply()](const core::Status& status) mutable {
     status.ok() ? done(Mover::Sent{}) : done(status.error());
   };
-  if (replicas_.pass(call, order.move, pulled)) return;
+  if (replicas_.pass(call, order.move, std::move(pulled))) return;
+  auto done = reply();
   auto peer = peer_at(order.move.source, order.address, order.token, node_.other_agents());
   if (!peer.ok()) return done(peer.error());
   const auto id = copy::copy_id(order.move.id, pass.volume.id);
@@ -78,7 +79,7 @@ void MoveRole::carry_out(core::CallId call, const Mover::Copy& pass) {
   passes_[call] = std::make_shared<copy::TreeCopy>(
       tools_.loop, tools_.link, tools_.worker.started(),
       copy::TreeCopy::Pass{id, std::move(*peer), pass.through_servers, pass.last, receiver},
-      [this, call, done](const core::Result<std::uint64_t>& bytes) {
+      [this, call, done = std::move(done)](const core::Result<std::uint64_t>& bytes) mutable {
         end_pass(call);
         bytes.ok() ? done(Mover::Sent{*bytes}) : done(bytes.error());
       });

@@ -40,7 +40,7 @@ PrimaryRole::PrimaryRole(VolumeTools& tools, NodeDriver& node, core::Duration le
       storage_(
           tools.loop, [this](Storage::Output& out) { carry_out(out); }, node.node().id,
           pool::has_pool(tools.disk->pool().volumes()), logger) {
-  node.copy_source()->serve_standby = [this](const auto& pairing, auto body, const auto& done) {
+  node.copy_source()->serve_standby = [this](const auto& pairing, auto body, auto done) {
     if (const auto begun = answer(pairing, body, done); !begun.ok()) done(begun.error());
   };
   node.follow_allocs(
@@ -138,8 +138,9 @@ void PrimaryRole::start(core::CallId call, const Storage::Request& request) {
       request);
 }
 
+// Takes `done` only if it succeeds.
 core::Status PrimaryRole::answer(const std::string& pairing, core::ByteView body,
-                                 const net::uv::Done<core::Bytes>& done) {
+                                 net::uv::Done<core::Bytes>& done) {
   TRY(const auto request, core::from_json<StandbyRequest>(body));
   if (request.verb == StandbyVerb::ping) {
     if (request.extends) primary_.tell(Primary::Extended{pairing, *request.extends});
@@ -163,7 +164,7 @@ core::Status PrimaryRole::answer(const std::string& pairing, core::ByteView body
         TRY(const auto snapshot, disk->pool().begin_sending(pairing, members, request.snapshot));
         return core::to_json(snapshot);
       },
-      done);
+      std::move(done));
   return core::ok_status();
 }
 

@@ -44,8 +44,7 @@ class PrimaryRole {
   void carry_out(Primary::Output& out);
   void carry_out(Storage::Output& out);
   void start(core::CallId call, const Storage::Request& request);
-  core::Status answer(const std::string& pairing, core::ByteView body,
-                      const net::uv::Done<core::Bytes>& done);
+  core::Status answer(const std::string& pairing, core::ByteView body, net::uv::Done<core::Bytes>& done);
 
   VolumeTools& tools_;
   NodeDriver& node_;

@@ -33,8 +33,8 @@ struct VolumeTools {
   }
 
   template <class Answer, class Request>
-  void fetch(const Request& request, const net::uv::Done<Answer>& done, core::Duration within = kAnswerTime) {
-    link.ask(request, within, [done](const core::Result<core::Bytes>& body) {
+  void fetch(const Request& request, net::uv::Done<Answer> done, core::Duration within = kAnswerTime) {
+    link.ask(request, within, [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
       done(body.ok() ? core::from_json<Answer>(*body, {.bytes = body->size()}) : body.error());
     });
   }
@@ -46,17 +46,19 @@ struct VolumeTools {
     return core::from_json<List>(text, {.bytes = text.size()});
   }
   template <class List>
-  void save(const char* name, const List& list, const net::uv::Done<core::Unit>& done) {
+  void save(const char* name, const List& list, net::uv::Done<core::Unit> done) {
     worker.submit(
         [files = disk, name, text = core::to_json(list)] { return files->put_standby_file(name, text); },
-        done);
+        std::move(done));
   }
 
-  void report(const core::model::OrderReport& what, const net::uv::Done<core::Unit>& done) {
-    const auto heard = [done](const core::Result<core::Bytes>& body) {
+  void report(const core::model::OrderReport& what, net::uv::Done<core::Unit> done) {
+    auto heard = [done = std::move(done)](const core::Result<core::Bytes>& body) mutable {
       body.ok() ? done(core::Unit{}) : done(body.error());
     };
-    std::visit([&](const auto& one) { link.ask(core::server::request_for(one), kAnswerTime, heard); }, what);
+    std::visit(
+        [&](const auto& one) { link.ask(core::server::request_for(one), kAnswerTime, std::move(heard)); },
+        what);
   }
 };
 

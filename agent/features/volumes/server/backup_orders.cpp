@@ -17,7 +17,7 @@ namespace {
 void answer_orders(Secrets& secrets, ServerDriver& driver, const core::server::FetchOrders& asked,
                    core::WallTime now, net::uv::Done<core::Bytes> done) {
   driver.barrier([&secrets, &driver, asked, now,
-                  done = std::move(done)](const core::Result<core::server::Answer>& current) {
+                  done = std::move(done)](const core::Result<core::server::Answer>& current) mutable {
     if (!current.ok()) return done(current.error());
     const auto view = driver.view();
     if (const auto known = core::server::check_node(*view, asked.node, asked.secret_id); !known.ok())
@@ -37,17 +37,17 @@ void answer_backup_orders(Secrets& secrets, ServerDriver& driver, core::server::
                           net::uv::Done<core::Bytes> done) {
   if (const auto known = core::server::check_node(*driver.view(), asked.node, asked.secret_id); !known.ok())
     return done(known.error());
-  const auto answer = [&secrets, &driver, asked = std::move(asked),
-                       done = std::move(done)](const core::Status& ready) {
+  auto answer = [&secrets, &driver, asked = std::move(asked),
+                 done = std::move(done)](const core::Status& ready) mutable {
     if (!ready.ok()) return done(ready.error());
     const auto view = driver.view();
     const auto orders = core::server::backup_orders(
         *view, asked.node, [&](const core::model::Variable& variable) { return secrets.open(variable); });
     if (orders.ok()) return done(orders->empty() ? "[]" : core::to_compact_json(*orders));
     secrets.store(core::server::kBackupSeed, net::secure::random_bytes(net::secure::kKeyBytes), core::Index{},
-                  [done, why = orders.error()](const core::Status&) { done(why); });
+                  [done = std::move(done), why = orders.error()](const core::Status&) mutable { done(why); });
   };
-  secrets.when_ready(answer);
+  secrets.when_ready(std::move(answer));
 }
 
 std::string volume_orders_stamp(const core::model::StateView& view, const core::NodeId& node) {
@@ -58,16 +58,16 @@ class OrdersService final : public FeatureService {
  public:
   explicit OrdersService(const ServiceParts& parts) : parts_(parts) {}
 
-  bool answer(std::uint16_t method, core::ByteView body, const net::uv::Done<core::Bytes>& done) override {
+  bool answer(std::uint16_t method, core::ByteView body, net::uv::Done<core::Bytes>& done) override {
     if (method == core::server::FetchOrders::kMethod) {
       const auto asked = decode_body<core::server::FetchOrders>(body);
-      asked.ok() ? answer_orders(parts_.secrets, parts_.driver, *asked, parts_.loop.wall(), done)
+      asked.ok() ? answer_orders(parts_.secrets, parts_.driver, *asked, parts_.loop.wall(), std::move(done))
                  : done(asked.error());
       return true;
     }
     if (method != core::server::FetchBackupOrders::kMethod) return false;
     auto asked = decode_body<core::server::FetchBackupOrders>(body);
-    asked.ok() ? answer_backup_orders(parts_.secrets, parts_.driver, std::move(*asked), done)
+    asked.ok() ? answer_backup_orders(parts_.secrets, parts_.driver, std::move(*asked), std::move(done))
                : done(asked.error());
     return true;
   }

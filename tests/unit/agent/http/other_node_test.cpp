@@ -106,9 +106,11 @@ TEST_CASE("a node's port is asked only if there is no tunnel to it", "[http]") {
     responder.send(net::http::Response::text(200, "by the port"));
   });
   std::vector<std::string> wanted;
-  rig.api.streams.tunnel = [&](const core::NodeId& node, const net::uv::Done<net::uv::Stream>& done) {
+  rig.api.streams.tunnel = [&](const core::NodeId& node, net::uv::Done<net::uv::Stream> done) {
     wanted.push_back(node.text);
-    rig.http.t.loop.defer([done] { done(core::Error{core::Errc::unsupported, "unknown method 31"}); });
+    rig.http.t.loop.defer([done = std::move(done)]() mutable {
+      done(core::Error{core::Errc::unsupported, "unknown method 31"});
+    });
   };
   CHECK(rig.get("/v1/client/fs/cat/far?path=a").body.text() == "by the port");
   CHECK(wanted == std::vector<std::string>{"n2"});

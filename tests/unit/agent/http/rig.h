@@ -50,7 +50,7 @@ class FakeGateway : public agent::Gateway {
   }
   void restore_state(agent::ByteSource snapshot, agent::RestoreOptions,
                      net::uv::Done<agent::Restoration> done) override {
-    snapshot([done](const core::Result<core::Bytes>& bytes) {
+    snapshot([done = std::move(done)](const core::Result<core::Bytes>& bytes) mutable {
       if (*bytes != "sound") return done(core::Error{core::Errc::rejected, "no trailer at the end"});
       done(agent::Restoration{core::Index{9}});
     });

@@ -144,9 +144,9 @@ TEST_CASE("a server is vetted before anything is asked of it, and passed over if
   rpc.on_kept = [&] { rpc.kept.back().ok("yes"); };
   auto options = rpc.pool_options();
   std::string wanted = "yes";
-  options.vet = [&](net::rpc::Connection& server, const net::uv::Done<core::Unit>& done) {
+  options.vet = [&](net::rpc::Connection& server, net::uv::Done<core::Unit> done) {
     server.request(RpcLoopback::kKeep, "", std::chrono::seconds(10),
-                   [&, done](const core::Result<Bytes>& answer) {
+                   [&, done = std::move(done)](const core::Result<Bytes>& answer) mutable {
                      if (answer.ok() && *answer == wanted)
                        done(core::Unit{});
                      else

@@ -66,6 +66,41 @@ TEST_CASE("a full queue refuses, and takes again once answers are out", "[uv][wo
   CHECK(worker.submit(work, {}).ok());
 }
 
+TEST_CASE("a full queue is the error of the completion, at once or on a later turn", "[uv][worker]") {
+  TestLoop t;
+  std::optional<Worker> worker(std::in_place, t.loop, Worker::Options{.name = "test", .queue_max = 0});
+  const auto work = []() -> Result<int> { return 1; };
+  int refused = 0;
+  const auto counting = [&] {
+    return [&, one = std::make_unique<int>(1)](Result<int> result) {
+      CHECK(result.error().code == core::Errc::busy);
+      refused += *one;
+      t.stop();
+    };
+  };
+  worker->submit_or_defer(work, counting());
+  CHECK(refused == 0);
+  t.run();
+  CHECK(refused == 1);
+  worker->submit_or_defer(work, counting());
+  worker.reset();
+  t.loop.defer([&] { t.stop(); });
+  t.run();
+  CHECK(refused == 1);
+  worker.emplace(t.loop, Worker::Options{.name = "test", .queue_max = 0});
+  worker->submit_or_refuse(work, counting());
+  CHECK(refused == 2);
+}
+
+TEST_CASE("only the first call of a shared completion counts", "[uv][worker]") {
+  std::vector<int> seen;
+  const net::uv::SharedDone<int> first([&](Result<int> result) { seen.push_back(*result); });
+  const auto second = first;
+  second(2);
+  first(1);
+  CHECK(seen == std::vector{2});
+}
+
 TEST_CASE("destruction runs what was submitted and drops the answers", "[uv][worker]") {
   TestLoop t;
   int ran = 0;

@@ -76,8 +76,8 @@ class EngineImages::Work final : public SetupStep {
   }
 
   // A name may be the beginning of an id, which must not lead to what another job has loaded.
-  void find(const std::string& name, bool fetched, const Found& done, Digest use = Digest::unused) {
-    inspect_named(name, [=, this](const Result<EngineImage>& image) {
+  void find(const std::string& name, bool fetched, Found done, Digest use = Digest::unused) {
+    inspect_named(name, [=, this, done = std::move(done)](const Result<EngineImage>& image) mutable {
       if (image.ok() && (fetched || !image->is_only_loaded()))
         return done(
             manager::Image{image->id, name, fetched, image->facts(name), doubt_of(*image, name, use)});
@@ -88,8 +88,7 @@ class EngineImages::Work final : public SetupStep {
     });
   }
 
-  void pull(const Images::Wanted& wanted, const Images::Say& say, const Found& done,
-            core::Duration timeout = {}) {
+  void pull(const Images::Wanted& wanted, const Images::Say& say, Found done, core::Duration timeout = {}) {
     const auto& name = wanted.name;
     say(progress_.text());
     transfer({.method = Method::post,
@@ -97,32 +96,32 @@ class EngineImages::Work final : public SetupStep {
                         "&tag=" + net::http::percent_encode(name.digest.empty() ? name.tag : name.digest),
               .headers = login_headers(wanted),
               .timeout = timeout},
-             name.text(), say, done);
+             name.text(), say, std::move(done));
   }
 
   // Docker may answer a pull by digest from its cache. Podman always asks the registry, and lacks the route
   // that only asks.
-  void confirm(Images::Wanted wanted, const std::string& digest, const net::uv::Done<core::Unit>& done) {
+  void confirm(Images::Wanted wanted, const std::string& digest, net::uv::Done<core::Unit> done) {
     wanted.name.digest = digest;
-    const auto answered = [done](const auto& answer) {
+    auto answered = [done = std::move(done)](const auto& answer) mutable {
       done(answer.ok() ? core::ok_status() : answer.error());
     };
     if (owner_.podman_)
       return pull(
-          wanted, [](const std::string&) {}, answered, kConfirmTimeout);
+          wanted, [](const std::string&) {}, std::move(answered), kConfirmTimeout);
     ask({.target = "/distribution/" + net::http::percent_encode(wanted.name.text(), true) + "/json",
          .headers = login_headers(wanted),
          .timeout = kConfirmTimeout},
-        {}, answered);
+        {}, std::move(answered));
   }
 
   // The engine waits while a worker writes.
-  void save(const SavedByEngine& image, const net::uv::Done<core::model::ImageContent>& done) {
-    const net::uv::Done<core::model::ImageContent> end =
-        lifetime_.guard([this, done](const Result<core::model::ImageContent>& content) {
+  void save(const SavedByEngine& image, net::uv::Done<core::model::ImageContent> done) {
+    const net::uv::SharedDone<core::model::ImageContent> end(lifetime_.guard(
+        [this, done = std::move(done)](const Result<core::model::ImageContent>& content) mutable {
           if (call_) owner_.engine_.cancel(*std::exchange(call_, std::nullopt));
-          if (!std::exchange(ended_, true)) done(content);
-        });
+          done(content);
+        }));
     const auto write = [this, image, end] {
       saved_bytes_ += unwritten_.size();
       owner_.exports_.submit([image, piece = std::exchange(unwritten_, {}),
@@ -146,74 +145,78 @@ class EngineImages::Work final : public SetupStep {
         });
   }
 
-  void load(const Images::Wanted& wanted, const Found& done) {
+  void load(const Images::Wanted& wanted, Found done) {
     repacking_ = repack(owner_.loop_, wanted.archive->number(), wanted.name, wanted.control_dir,
-                        [this, done](const Result<Repacked>& archive) {
-                          archive.ok() ? upload(*archive, done) : done(archive.error());
+                        [this, done = std::move(done)](const Result<Repacked>& archive) mutable {
+                          archive.ok() ? upload(*archive, std::move(done)) : done(archive.error());
                         });
   }
 
-  void load_pushed(const Images::Wanted& wanted, const Found& done) {
+  void load_pushed(const Images::Wanted& wanted, Found done) {
     const auto archive = images::SavedArchive::open(*wanted.blobs, wanted.name.text());
     if (!archive.ok()) return done(archive.error());
     upload(
-        wanted.name.text(), (*archive)->bytes(), [from = *archive] { return from->next(); }, done);
+        wanted.name.text(), (*archive)->bytes(), [from = *archive] { return from->next(); }, std::move(done));
   }
 
   // Removes a name only while it means the image that was fetched, and an image whose name has moved on only
   // if it has no other. The engine refuses while a container uses the image.
-  void remove(manager::Listing images, const net::uv::Done<core::Unit>& done, bool by_id = false) {
+  void remove(manager::Listing images, net::uv::Done<core::Unit> done, bool by_id = false) {
     if (images.empty()) return done(core::ok_status());
     const auto image = images.back();
     const auto target = by_id ? image.digest : image.name;
-    const auto next = [=, this](const core::Status& status) {
-      if (!status.ok() && core::client::container::is_lost(status.error())) return done(status);
-      if (!status.ok() && status.error().code != Errc::not_found && status.error().code != Errc::conflict)
-        LOG(owner_.log_, warn, "cannot remove an image", {"image", target}, {"error", status.error()});
-      remove({images.begin(), images.end() - 1}, done);
-    };
-    inspect(target, [=, this](const Result<EngineImage>& found) {
-      if (!found.ok() && (by_id || found.error().code != Errc::not_found)) return next(found.error());
-      if (!by_id && (!found.ok() || found->id != image.digest)) return remove(images, done, true);
+    inspect(target, [=, this, done = std::move(done)](const core::Result<EngineImage>& found) mutable {
+      if (!by_id && (found.ok() ? found->id != image.digest : found.error().code == Errc::not_found))
+        return remove(images, std::move(done), true);
+      auto next = [=, this, done = std::move(done)](const core::Status& status) mutable {
+        if (!status.ok() && core::client::container::is_lost(status.error())) return done(status);
+        if (!status.ok() && status.error().code != Errc::not_found && status.error().code != Errc::conflict)
+          LOG(owner_.log_, warn, "cannot remove an image", {"image", target}, {"error", status.error()});
+        remove({images.begin(), images.end() - 1}, std::move(done));
+      };
+      if (!found.ok()) return next(found.error());
       if (by_id && !found->tags.empty()) return next(core::ok_status());
       ask({.method = Method::delete_, .target = image_path(target)}, {},
-          [next](const Result<core::Bytes>& answer) {
+          [next = std::move(next)](const Result<core::Bytes>& answer) mutable {
             next(answer.ok() ? core::ok_status() : answer.error());
           });
     });
   }
 
   // An image outlasts the removal of one of its names if it has another, or a container.
-  void find_removed(manager::Listing images, const net::uv::Done<manager::Removed>& done) {
+  void find_removed(manager::Listing images, net::uv::Done<manager::Removed> done) {
     if (images.empty()) return done(removed_);
-    inspect(images.back().digest, [=, this](const Result<EngineImage>& found) {
-      if (!found.ok() && found.error().code == Errc::not_found) removed_.ids.push_back(images.back().digest);
-      find_removed({images.begin(), images.end() - 1}, done);
-    });
+    inspect(images.back().digest,
+            [=, this, done = std::move(done)](const Result<EngineImage>& found) mutable {
+              if (!found.ok() && found.error().code == Errc::not_found)
+                removed_.ids.push_back(images.back().digest);
+              find_removed({images.begin(), images.end() - 1}, std::move(done));
+            });
   }
 
  private:
   void ask(Engine::Asked asked, Engine::OnPiece on_piece, Engine::Answered done) {
     call_ = owner_.engine_.stream(std::move(asked), std::move(on_piece),
-                                  [this, done = std::move(done)](const Result<core::Bytes>& answer) {
+                                  [this, done = std::move(done)](const Result<core::Bytes>& answer) mutable {
                                     call_.reset();
                                     done(answer);
                                   });
   }
 
-  void inspect(const std::string& name, const net::uv::Done<EngineImage>& done) {
-    ask({.target = image_path(name) + "/json"}, {}, [done](const Result<core::Bytes>& answer) {
-      done(answer.ok() ? core::from_json<EngineImage>(*answer) : answer.error());
-    });
+  void inspect(const std::string& name, net::uv::Done<EngineImage> done) {
+    ask({.target = image_path(name) + "/json"}, {},
+        [done = std::move(done)](const Result<core::Bytes>& answer) mutable {
+          done(answer.ok() ? core::from_json<EngineImage>(*answer) : answer.error());
+        });
   }
 
   // In the containerd store the digest is the id, and an image loses its name when its tag moves on.
-  void inspect_named(const std::string& name, const net::uv::Done<EngineImage>& done) {
-    inspect(name, [=, this](const Result<EngineImage>& named) {
+  void inspect_named(const std::string& name, net::uv::Done<EngineImage> done) {
+    inspect(name, [=, this, done = std::move(done)](const Result<EngineImage>& named) mutable {
       const auto digest = name.substr(std::min(name.find('@'), name.size() - 1) + 1);
       if (named.ok() || named.error().code != Errc::not_found || !core::oci::is_digest(digest))
         return done(named);
-      inspect(digest, [=](const Result<EngineImage>& image) {
+      inspect(digest, [=, done = std::move(done)](const Result<EngineImage>& image) mutable {
         done(image.ok() && image->id == digest ? image : named);
       });
     });
@@ -229,32 +232,32 @@ class EngineImages::Work final : public SetupStep {
   }
 
   // The engine reports a failure in the body, after the status 200.
-  void transfer(Engine::Asked asked, const std::string& name, const Images::Say& say, const Found& done) {
+  void transfer(Engine::Asked asked, const std::string& name, const Images::Say& say, Found done) {
     ask(
         std::move(asked),
         [this, say](core::ByteView piece) {
           progress_.feed(piece);
           if (say) say(progress_.text());
         },
-        [this, name, done](const Result<core::Bytes>& answer) {
+        [this, name, done = std::move(done)](const Result<core::Bytes>& answer) mutable {
           if (!answer.ok()) return done(image_error(answer.error().detail, answer.error().code));
           const auto told = progress_.result();
-          told.ok() ? find(name, true, done) : done(told.error());
+          told.ok() ? find(name, true, std::move(done)) : done(told.error());
         });
   }
 
-  void upload(const Repacked& archive, const Found& done) {
+  void upload(const Repacked& archive, Found done) {
     const auto more = [file = archive.file] {
       core::Bytes piece(kPieceBytes, '\0');
       const auto n = ::read(file->number(), piece.data(), piece.size());
       piece.resize(static_cast<std::size_t>(std::max<ssize_t>(n, 0)));
       return piece;
     };
-    upload(archive.name, archive.bytes, more, done);
+    upload(archive.name, archive.bytes, more, std::move(done));
   }
 
   void upload(const std::string& name, std::size_t bytes, const std::function<core::Bytes()>& more,
-              const Found& done) {
+              Found done) {
     net::http::Headers headers;
     headers.set("Content-Type", "application/x-tar");
     transfer({.method = Method::post,
@@ -263,7 +266,7 @@ class EngineImages::Work final : public SetupStep {
               .timeout = {},
               .more = more,
               .more_bytes = bytes},
-             name, {}, done);
+             name, {}, std::move(done));
   }
 
   EngineImages& owner_;
@@ -273,13 +276,12 @@ class EngineImages::Work final : public SetupStep {
   std::unique_ptr<SetupStep> repacking_;
   core::Bytes unwritten_;  // of an image that is being saved
   std::uint64_t saved_bytes_ = 0;
-  bool ended_ = false;
   net::uv::Lifetime lifetime_;
 };
 
 std::unique_ptr<SetupStep> EngineImages::find(const Images::Wanted& wanted, Found done) {
   auto work = std::make_unique<Work>(*this);
-  work->find(wanted.name.text(), !wanted.pushed.empty(), done, wanted.digest);
+  work->find(wanted.name.text(), !wanted.pushed.empty(), std::move(done), wanted.digest);
   return work;
 }
 
@@ -287,16 +289,16 @@ std::unique_ptr<SetupStep> EngineImages::fetch(const Images::Wanted& wanted, Ima
                                                Found done) {
   auto work = std::make_unique<Work>(*this);
   if (wanted.blobs)
-    work->load_pushed(wanted, done);
+    work->load_pushed(wanted, std::move(done));
   else
-    wanted.archive ? work->load(wanted, done) : work->pull(wanted, progress, done);
+    wanted.archive ? work->load(wanted, std::move(done)) : work->pull(wanted, progress, std::move(done));
   return work;
 }
 
 std::unique_ptr<SetupStep> EngineImages::confirm(const Images::Wanted& wanted, const manager::Image& image,
                                                  net::uv::Done<core::Unit> done) {
   auto work = std::make_unique<Work>(*this);
-  work->confirm(wanted, digest_of(image), done);
+  work->confirm(wanted, digest_of(image), std::move(done));
   return work;
 }
 
@@ -309,15 +311,16 @@ std::unique_ptr<SetupStep> EngineImages::save(const Images::Wanted&, const manag
                                               const images::ExportRequest& request,
                                               net::uv::Done<core::model::ImageContent> done) {
   auto work = std::make_unique<Work>(*this);
-  work->save({request.directory, image.id, digest_of(image), podman_, request.bytes_max}, done);
+  work->save({request.directory, image.id, digest_of(image), podman_, request.bytes_max}, std::move(done));
   return work;
 }
 
 std::unique_ptr<SetupStep> EngineImages::remove(const manager::Remove& request,
                                                 net::uv::Done<manager::Removed> done) {
   auto work = std::make_unique<Work>(*this);
-  work->remove(request.images, [&own = *work, images = request.images, done](const core::Status& status) {
-    status.ok() ? own.find_removed(images, done) : done(status.error());
+  work->remove(request.images, [&own = *work, images = request.images,
+                                done = std::move(done)](const core::Status& status) mutable {
+    status.ok() ? own.find_removed(images, std::move(done)) : done(status.error());
   });
   return work;
 }

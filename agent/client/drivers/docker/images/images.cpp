@@ -114,14 +114,14 @@ std::unique_ptr<SetupStep> Images::get(Wanted wanted, Say say, net::uv::Done<Hel
     task_logins_[{wanted.ns, wanted.name.repository}] = *wanted.login;
   auto wait = std::make_unique<ImageWait>();
   wait->image = released_with(input.ticket);
-  const auto found = [&image = wait->image,
-                      done = std::move(done)](const core::Result<manager::Image>& result) {
+  auto found = [&image = wait->image,
+                done = std::move(done)](const core::Result<manager::Image>& result) mutable {
     if (!result.ok()) return done(result.error());
     *image = *result;
     done(Held(image));
   };
   waiters_[input.ticket] = {std::move(wanted), wait->lifetime.guard(std::move(say)),
-                            wait->lifetime.guard(found)};
+                            wait->lifetime.guard(std::move(found))};
   machine_.tell(input);
   return wait;
 }
@@ -155,7 +155,7 @@ class Images::Export final : public SetupStep {
             "the node's image is not from a registry; send it with \"nomad image push\""};
   }
   void end(const core::Result<images::Exported>& result) {
-    owner_.loop_.defer([done = done_, result] { done(result); });
+    if (done_) owner_.loop_.defer([done = std::exchange(done_, nullptr), result]() mutable { done(result); });
   }
 
   // A node that lacks an image of which the cluster has a copy has run the task from that copy.
@@ -222,7 +222,8 @@ void Images::carry_out(manager::Output& out) {
   for (const auto& remark : out.remarks)
     loop_.defer([say = waiters_.at(remark.first).say, text = remark.second] { say(text); });
   for (const auto& found : out.found)
-    loop_.defer([done = waiters_.extract(found.first).mapped().done, image = found.second] { done(image); });
+    loop_.defer([done = std::move(waiters_.extract(found.first).mapped().done),
+                 image = found.second]() mutable { done(image); });
   for (const auto& removed : out.pruned) {
     prunes_.front()(removed);
     prunes_.pop_front();
@@ -244,14 +245,14 @@ net::uv::Done<T> Images::reply(core::CallId call) {
 void Images::begin(core::CallId call, const manager::Find& request) {
   const auto& wanted = waiters_.at(request.ticket).wanted;
   auto work = std::make_unique<TwoSteps>();
-  const auto found = [this, wanted, &second = work->second,
-                      done = reply<manager::Image>(call)](const core::Result<manager::Image>& image) {
+  auto found = [this, wanted, &second = work->second,
+                done = reply<manager::Image>(call)](const core::Result<manager::Image>& image) mutable {
     if (image.ok() || image.error().code != core::Errc::not_found || wanted.kept_as.empty() ||
         wanted.name.digest.empty())
       return done(image);
-    second = back_end_.find(as_copy(wanted, wanted.name.digest), done);
+    second = back_end_.find(as_copy(wanted, wanted.name.digest), std::move(done));
   };
-  work->first = back_end_.find(wanted, found);
+  work->first = back_end_.find(wanted, std::move(found));
   calls_[call] = std::move(work);
 }
 
@@ -297,9 +298,9 @@ void Images::begin(core::CallId call, const manager::Fetch& request) {
   log_in(wanted, [this, call, is_own = has_own_login(wanted)](const core::Result<Wanted>& with,
                                                               const core::Status& asked_servers) {
     if (!calls_.contains(call)) return;
-    const auto done = [asked_servers, refusal = with.ok() ? login_refusal(*with, is_own) : "",
-                       by_login = with.ok() && with->has_private_login,
-                       reply = reply<manager::Image>(call)](core::Result<manager::Image> image) {
+    auto done = [asked_servers, refusal = with.ok() ? login_refusal(*with, is_own) : "",
+                 by_login = with.ok() && with->has_private_login,
+                 reply = reply<manager::Image>(call)](core::Result<manager::Image> image) mutable {
       if (image.ok()) image->by_login = by_login;
       if (image.ok() || image.error().code != core::Errc::denied) return reply(image);
       if (asked_servers.ok()) return reply(core::Error{core::Errc::denied, image.error().detail + refusal});
@@ -308,7 +309,7 @@ void Images::begin(core::CallId call, const manager::Fetch& request) {
                                                      asked_servers.error().detail});
     };
     if (!with.ok()) return done(with.error());
-    calls_[call] = back_end_.fetch(*with, progress_of(call), done);
+    calls_[call] = back_end_.fetch(*with, progress_of(call), std::move(done));
   });
 }
 

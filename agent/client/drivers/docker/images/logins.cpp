@@ -149,7 +149,7 @@ Logins::~Logins() = default;
 void Logins::find(const std::string& registry, const std::optional<Login>& own,
                   net::uv::Done<std::optional<Login>> done) {
   const auto later = [&](Result<std::optional<Login>> result) {
-    loop_.defer([done = std::move(done), result = std::move(result)] { done(result); });
+    loop_.defer([done = std::move(done), result = std::move(result)]() mutable { done(result); });
   };
   if (own && (!own->user.empty() || !own->password.empty() || !own->server.empty())) return later(own);
   auto helper = settings_.auth_helper, server = registry == "docker.io" ? std::string(kDockerHub) : registry;
@@ -175,9 +175,11 @@ void Logins::ask_helper(const std::string& helper, const std::string& server,
     const auto it = asking_.find(id);
     if (it == asking_.end()) return;
     if (!error && !(it->second->exit && it->second->closed)) return;
-    std::shared_ptr<Asking> over(std::move(it->second));  // it may be executing this callback
+    auto over = std::move(it->second);  // it may be executing this callback
     asking_.erase(it);
-    loop_.defer([over, error] { over->done(error ? Result<std::optional<Login>>(*error) : over->result()); });
+    loop_.defer([over = std::move(over), error] {
+      over->done(error ? Result<std::optional<Login>>(*error) : over->result());
+    });
   };
   auto to = net::uv::pipe_to_child(loop_);
   auto from = net::uv::pipe_from_child(loop_);

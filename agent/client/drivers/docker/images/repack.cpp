@@ -181,12 +181,12 @@ class Repacker {
 
 class Repacking final : public SetupStep {
  public:
+  explicit Repacking(net::uv::Done<Repacked> done) : done_(std::move(done)) {}
   ~Repacking() override {
     if (process_) (void)process_->kill(SIGKILL);
   }
 
-  Status begin(net::uv::Loop& loop, int archive, const ImageName& name, const std::string& control_dir,
-               const net::uv::Done<Repacked>& done) {
+  Status begin(net::uv::Loop& loop, int archive, const ImageName& name, const std::string& control_dir) {
     TRY(posix::make_directories(control_dir, 0700));
     TRY(const auto directory, paths::open_root(control_dir));
     ::unlink((control_dir + "/image").c_str());
@@ -203,9 +203,11 @@ class Repacking final : public SetupStep {
     TRY(process_, net::uv::Process::spawn(loop, options, [](net::uv::ProcessExit) {}));
     report_.emplace(std::move(out.ours))
         .read([this](core::ByteView bytes) { said_ += bytes; },
-              [this, done](const Status&) { done(result()); });
+              [this](const core::Status&) { end(result()); });
     return core::ok_status();
   }
+  // `done_` may destroy this object.
+  void end(core::Result<Repacked> outcome) { std::exchange(done_, nullptr)(std::move(outcome)); }
 
  private:
   Result<Repacked> result() const {
@@ -218,6 +220,7 @@ class Repacking final : public SetupStep {
     return Repacked{report->name, file_, static_cast<std::size_t>(bytes)};
   }
 
+  net::uv::Done<Repacked> done_;
   std::shared_ptr<net::uv::Descriptor> file_;
   std::string said_;
   std::optional<net::uv::Process> process_;
@@ -236,9 +239,8 @@ Result<std::string> repack_without_rights(const char* image) {
 
 std::unique_ptr<SetupStep> repack(net::uv::Loop& loop, int archive, const ImageName& name,
                                   const std::string& control_dir, net::uv::Done<Repacked> done) {
-  auto work = std::make_unique<Repacking>();
-  if (const auto begun = work->begin(loop, archive, name, control_dir, done); !begun.ok())
-    done(begun.error());
+  auto work = std::make_unique<Repacking>(std::move(done));
+  if (const auto begun = work->begin(loop, archive, name, control_dir); !begun.ok()) work->end(begun.error());
   return work;
 }
 

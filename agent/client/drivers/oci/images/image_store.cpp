@@ -76,12 +76,15 @@ class ImageStore::Pull final : public SetupStep {
     reports_.emplace(std::move(out.ours))
         .read([this](core::ByteView bytes) { on_bytes(bytes); },
               [this](const core::Status&) {
-                done_(Error{Errc::unavailable, "the process that pulls the image was killed"});
+                finish(Error{Errc::unavailable, "the process that pulls the image was killed"});
               });
     order_.emplace(std::move(in.ours))
         .write(core::to_compact_json(order),
                lifetime_.guard([this](const core::Status&) { order_.reset(); }));
     return core::ok_status();
+  }
+  void finish(core::Result<std::string> result) {
+    if (done_) std::exchange(done_, nullptr)(std::move(result));
   }
 
  private:
@@ -92,9 +95,9 @@ class ImageStore::Pull final : public SetupStep {
       unread_.erase(0, end + 1);
       if (!report.ok()) continue;
       if (!report->error.empty())
-        done_(Error{core::errc_from(report->code).value_or(Errc::io), report->error});
+        finish(Error{core::errc_from(report->code).value_or(Errc::io), report->error});
       else if (!report->record.empty())
-        done_(report->record);
+        finish(report->record);
       else
         progress_(std::format("{} of {} MiB", report->bytes >> 20, report->total >> 20));
     }
@@ -124,15 +127,15 @@ void ImageStore::adopt(const Image& image, const std::string& ns) {
 
 std::unique_ptr<SetupStep> ImageStore::get(Wanted wanted, docker::Images::Say on_progress,
                                            net::uv::Done<Held> done) {
-  const auto found = [this, ns = wanted.ns,
-                      done = std::move(done)](const core::Result<docker::Images::Held>& held) {
+  auto found = [this, ns = wanted.ns,
+                done = std::move(done)](const core::Result<docker::Images::Held>& held) mutable {
     if (!held.ok()) return done(held.error());
     namespaces_[(*held)->name].insert(ns);
     const auto both = std::make_shared<std::pair<docker::Images::Held, Image>>(
         *held, core::from_json<Image>((*held)->record).value());
     done(Held(both, &both->second));
   };
-  return images_.get(std::move(wanted), std::move(on_progress), found);
+  return images_.get(std::move(wanted), std::move(on_progress), std::move(found));
 }
 
 core::Result<docker::manager::Image> ImageStore::stored(const std::string& name) const {
@@ -149,11 +152,12 @@ std::unique_ptr<SetupStep> ImageStore::find(const Wanted& wanted, Found done) {
 }
 
 std::unique_ptr<SetupStep> ImageStore::fetch(const Wanted& wanted, docker::Images::Say progress, Found done) {
-  auto pull = std::make_unique<Pull>(*this, std::move(progress),
-                                     [this, done](const core::Result<std::string>& record) {
-                                       done(record.ok() ? stored(*record) : record.error());
-                                     });
-  if (const auto spawned = pull->spawn(wanted); !spawned.ok()) done(spawned.error());
+  auto pull =
+      std::make_unique<Pull>(*this, std::move(progress),
+                             [this, done = std::move(done)](const core::Result<std::string>& record) mutable {
+                               done(record.ok() ? stored(*record) : record.error());
+                             });
+  if (const auto spawned = pull->spawn(wanted); !spawned.ok()) pull->finish(spawned.error());
   return pull;
 }
 
@@ -165,7 +169,7 @@ std::unique_ptr<SetupStep> ImageStore::confirm(const Wanted& wanted, const docke
   files_.name_by_digest(full_name(pinned.name));
   return fetch(
       pinned, [](const std::string&) {},
-      [done](const core::Result<docker::manager::Image>& pulled) {
+      [done = std::move(done)](const core::Result<docker::manager::Image>& pulled) mutable {
         done(pulled.ok() ? core::ok_status() : pulled.error());
       });
 }
@@ -179,10 +183,10 @@ std::unique_ptr<SetupStep> ImageStore::save(const Wanted& wanted, const docker::
   pinned.name.digest = image.id;
   auto pull = std::make_unique<Pull>(
       *this, [](const std::string&) {},
-      [done](const core::Result<std::string>& content) {
+      [done = std::move(done)](const core::Result<std::string>& content) mutable {
         done(content.ok() ? core::from_json<core::model::ImageContent>(*content) : content.error());
       });
-  if (const auto spawned = pull->spawn(pinned, request); !spawned.ok()) done(spawned.error());
+  if (const auto spawned = pull->spawn(pinned, request); !spawned.ok()) pull->finish(spawned.error());
   return pull;
 }
 

@@ -104,8 +104,8 @@ void NamesRole::carry_out(Names::Output& out) {
   for (const auto& [id, lines] : out.hosts) write_hosts(id, lines);
   // Deferred, so that the firewall rules that open_dns() causes are applied first.
   for (auto& answer : out.answers)
-    loop_.defer(
-        lifetime_.guard([done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link] {
+    loop_.defer(lifetime_.guard(
+        [done = std::move(waiting_.extract(answer.ticket).mapped()), link = answer.link]() mutable {
           link.ok() ? done(join_with(*link)) : done(link.error());
         }));
   for (auto& report : out.reports) node_.tell_soon(std::move(report));

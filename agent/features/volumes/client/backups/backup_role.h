@@ -41,7 +41,7 @@ class BackupRole {
 
  private:
   using Work = core::client::backups::Work;
-  using Reply = net::uv::Done<core::client::backups::Response>;
+  using Reply = std::function<void(core::Result<core::client::backups::Response>)>;
 
   // backup_role.cpp
   void carry_out(core::client::backups::Output& out);

@@ -60,12 +60,13 @@ core::Result<std::unique_ptr<ResticProcess>> ResticProcess::start(net::uv::Loop&
   options.args.insert(options.args.end(), {"--", program});
   options.args.insert(options.args.end(), command.arguments.begin(), command.arguments.end());
   options.env->insert(options.env->end(), command.environment.begin(), command.environment.end());
-  const auto on_exit = [&loop, &process = *self, done = std::move(done)](net::uv::ProcessExit exit) {
+  self->done_ = std::move(done);
+  const auto on_exit = [&loop, &process = *self](net::uv::ProcessExit exit) {
     process.ended_ = true;
     const core::client::backups::ResticEnd end{exit.signal != 0 ? 128 + exit.signal : exit.status,
                                                collected_text(process.output_),
                                                collected_text(process.errors_)};
-    loop.defer(process.lifetime_.guard([done, end] { done(end); }));
+    loop.defer(process.lifetime_.guard([done = std::move(process.done_), end]() mutable { done(end); }));
   };
   TRY(auto started, net::uv::Process::spawn(loop, options, self->lifetime_.guard(on_exit)));
   self->process_.emplace(std::move(started));

@@ -41,6 +41,7 @@ class ResticProcess {
   net::uv::Descriptor output_{-1}, errors_{-1};
   std::optional<net::uv::Process> process_;
   bool ended_ = false;
+  Done done_;
   net::uv::Lifetime lifetime_;
 };
 

@@ -145,7 +145,8 @@ class FeedStream {
         }));
   }
   void finish(const core::Status& status) {
-    if (done_) loop_.defer(lifetime_.guard([done = std::exchange(done_, {}), status] { done(status); }));
+    if (done_)
+      loop_.defer(lifetime_.guard([done = std::exchange(done_, {}), status]() mutable { done(status); }));
   }
 
   net::uv::Loop& loop_;

@@ -60,14 +60,14 @@ class FakeServers final : public csi::Servers {
     story_.push_back("claim " + volume);
     if (refusals > 0) {
       --refusals;
-      return loop_.defer([done, error = refusal] { done(error); });
+      return loop_.defer([done = std::move(done), error = refusal]() mutable { done(error); });
     }
-    loop_.defer([done, answer = claimed] { done(answer); });
+    loop_.defer([done = std::move(done), answer = claimed]() mutable { done(answer); });
   }
   void release(const core::AllocId& alloc, const std::string& ns, const std::string& volume_id,
                net::uv::Done<core::Unit> done) override {
     story_.push_back("release " + alloc.text + " " + ns + "/" + volume_id);
-    loop_.defer([this, done] {
+    loop_.defer([this, done = std::move(done)]() mutable {
       done(core::Unit{});
       if (on_released) on_released();
     });
@@ -77,11 +77,11 @@ class FakeServers final : public csi::Servers {
       waiting.push_back(std::move(done));  // until there is other work
       return;
     }
-    loop_.defer([done, answer = work] { done(answer); });
+    loop_.defer([done = std::move(done), answer = work]() mutable { done(answer); });
   }
   void report(core::server::ReportCsiWork report, net::uv::Done<core::Unit> done) override {
     reports.push_back(std::move(report));
-    loop_.defer([this, done] {
+    loop_.defer([this, done = std::move(done)]() mutable {
       done(core::Unit{});
       if (on_report) on_report();
     });

@@ -172,7 +172,7 @@ TEST_CASE("a proxy has a token of its service until its allocation ends, and nev
         &tokens.emplace(proxy.t.loop,
                         services::ConsulTokens::Options{
                             *agent::discovery::consul_options(consul), proxy.dir / "tokens", "", "",
-                            [](const auto&, const auto& done) {
+                            [](const auto&, auto done) {
                               done(core::server::SignedIdentities{{{"", "identity not found", {}}}});
                             }},
                         core::Logger());

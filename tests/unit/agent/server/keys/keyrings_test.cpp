@@ -71,16 +71,18 @@ struct World {
                               return all;
                             },
                         .ask = [this](const auto& to, core::Bytes question, core::Duration,
-                                      auto done) { deliver(to.ip, std::move(question), done); }},
+                                      auto done) { deliver(to.ip, std::move(question), std::move(done)); }},
         core::Logger(lines, "keyring"));
   }
   void deliver(const std::string& name, core::Bytes question, net::uv::Done<core::Bytes> done) {
     ++asked;
     on_the_way(name, question);
     if (deaf.contains(name))
-      return t.loop.defer([done] { done(core::Error{Errc::timeout, "no answer in time"}); });
+      return t.loop.defer([done = std::move(done)]() mutable {
+        done(core::Error{Errc::timeout, "no answer in time"});
+      });
     for (auto& server : servers)
-      if (server.name == name) return server.keyrings->answer(question, done);
+      if (server.name == name) return server.keyrings->answer(question, std::move(done));
     FAIL("nobody goes by the name of " << name);
   }
   core::Result<KeyringReport> ask(KeyringOp op, const std::string& key = "") {
