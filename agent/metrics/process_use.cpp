@@ -36,7 +36,7 @@ std::string process_series() {
   std::string out;
   const auto add = [&](const char* name, const char* type, auto value) {
     out += std::format("# HELP process_{0} process_{0}\n# TYPE process_{0} {1}\nprocess_{0} {2:.15g}\n", name,
-                       type, value);
+                       type, static_cast<double>(value));
   };
   add("cpu_seconds_total", "counter", seconds(used.ru_utime) + seconds(used.ru_stime));
   add("resident_memory_bytes", "gauge", resident_bytes().value_or(0));
