@@ -347,8 +347,8 @@ core::Result<int> run(Call& call) {
   TRY(project::check_checkout(call, written, registered));
   project::Pinning pinning(call, read, registered,
                            {.quiet = call.has("quiet") || call.has("quiet-pull"), .one_off = one_off});
-  TRY(const auto draft, pinning.translate());
-  TRY(project::check_run_in_copy(call, registered, draft.job));
+  TRY(auto draft, pinning.translate());
+  TRY(project::restrict_run_in_copy(call, registered, draft.job));
   print_warnings(call, draft.warnings);
   for (const auto& mount : call.all("volume"))
     if (mount.starts_with('.') && !mount.ends_with(":ro"))
@@ -366,6 +366,7 @@ core::Result<int> run(Call& call) {
   }
   TRY(pinning.settle(draft, {call.word(0)}));
   TRY(auto translation, pinning.translate());
+  TRY(project::restrict_run_in_copy(call, registered, translation.job));
   TRY(project::settle_seeds(call, translation,
                             {.asks = call.context.columns > 0 && ::isatty(STDIN_FILENO) != 0}));
   const auto file = project::as_job_file(call, std::move(translation));

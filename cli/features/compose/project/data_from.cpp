@@ -20,12 +20,12 @@ core::Status make_copy(const Call& call, const std::string& source,
   return core::ok_status();
 }
 
-core::Status check_run_in_copy(const Call& call, const std::optional<core::model::Job>& registered,
-                               const core::model::Job& run) {
+core::Status restrict_run_in_copy(const Call& call, const std::optional<core::model::Job>& registered,
+                                  core::model::Job& run) {
   const auto source = registered ? core::compose::copied_project(*registered) : "";
   if (source.empty()) return core::ok_status();
   TRY(const auto original, registered_job(call, source));
-  return original ? core::compose::check_no_shared_writes(*original, run) : core::ok_status();
+  return original ? core::compose::prevent_shared_writes(*original, run) : core::ok_status();
 }
 
 core::Status copy_volumes(const Call& call, const std::string& source, const core::model::Job& job,

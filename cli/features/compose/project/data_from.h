@@ -20,7 +20,7 @@ core::Status copy_volumes(const Call& call, const std::string& source, const cor
                           bool dry_run);
 
 // Keeps `compose run` in a copy from writing to the original. `registered` is the project's job.
-core::Status check_run_in_copy(const Call& call, const std::optional<core::model::Job>& registered,
-                               const core::model::Job& run);
+core::Status restrict_run_in_copy(const Call& call, const std::optional<core::model::Job>& registered,
+                                  core::model::Job& run);
 
 }  // namespace cli::project
