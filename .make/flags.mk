@@ -19,7 +19,7 @@ RUN_PATH := -Wl,-rpath,$(call gcc_folder,libstdc++.so)
 comma := ,
 SAN ?=
 EDIT_GOALS := $(filter debug unit integration,$(MAKECMDGOALS))
-QUICK_GOALS := $(filter demo dev test test-programs test-kernel,$(MAKECMDGOALS))
+QUICK_GOALS := $(filter demo dev test test-programs test-kernel types,$(MAKECMDGOALS))
 ifneq ($(filter deb,$(MAKECMDGOALS)),)
 VARIANT ?= release
 endif

@@ -26,6 +26,7 @@ struct Counter : Catch::TestEventListenerBase {
     constexpr std::size_t kShown = 400;
     const auto& result = stats.assertionResult;
     if (result.isOk() || !first_failure.empty()) return;
+    test::current_test.failed = true;
     first_failure = std::string(result.getSourceInfo().file) + ":" +
                     std::to_string(result.getSourceInfo().line) + ": " + result.getExpandedExpression();
     for (const auto& info : stats.infoMessages) first_failure += "; " + info.message;
@@ -34,7 +35,7 @@ struct Counter : Catch::TestEventListenerBase {
   }
   void testCaseStarting(const Catch::TestCaseInfo& info) override {
     Base::testCaseStarting(info);
-    test::current_test = {.name = info.name, .skipped = false};
+    test::current_test = {.name = info.name, .skipped = false, .failed = false};
     first_failure.clear();
   }
   void testCaseEnded(const Catch::TestCaseStats& stats) override {

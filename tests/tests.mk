@@ -280,13 +280,8 @@ $(OUT)/declarations: $(call objects,tests/web/types) $(call libs,core)
 	$(Q)$(CXX) $(LDFLAGS) $^ $(CORE_LIBS) -o $@
 $(OUT)/api.d.ts: $(OUT)/declarations
 	$(Q)$< >$@.new && mv $@.new $@
-ifeq ($(VARIANT),quick)
 types: $(OUT)/api.d.ts $(TYPES_INSTALLED)
 	@node tests/web/types/check.mjs $(TYPESCRIPT)/node_modules/.bin/tsc $<
-else
-types:
-	@$(MAKE) --no-print-directory SAN= VARIANT=quick ARCH=$(NATIVE) types
-endif
 
 .PHONY: next-release released released-optimized test-deps bench-programs \
   kernel-programs test-kernel simulator test-all-programs test-all run-test-all \

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "agent/http/command_level.h"
+#include "agent/http/access/command_level.h"
 #include "agent/http/computations.h"
 #include "agent/http/history.h"
 #include "agent/http/node/exec_handshake.h"

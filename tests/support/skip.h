@@ -11,7 +11,7 @@ namespace test {
 // Set by tests/main.cpp for each test case.
 struct CurrentTest {
   std::string name;
-  bool skipped = false;
+  bool skipped = false, failed = false;
 };
 inline CurrentTest current_test;
 

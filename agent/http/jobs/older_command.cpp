@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 #include "agent/http/jobs/older_command.h"
 
-#include "agent/http/command_level.h"
+#include "agent/http/access/command_level.h"
 #include "core/model/log/stripped_job.h"
 
 namespace agent::http {

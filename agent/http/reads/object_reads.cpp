@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "agent/http/command_level.h"
+#include "agent/http/access/command_level.h"
 
 namespace agent::http {
 namespace {

@@ -114,6 +114,21 @@ bool claimed(int number) {
   return false;
 }
 
+// The state has the events of tasks and nodes.
+void keep_evidence(const std::string& directory) {
+  namespace fs = std::filesystem;
+  const auto kept = fs::path("build/failed") / fs::path(directory).filename();
+  std::error_code ignored;
+  for (const auto* folder : {"", "server/", "data/server/"})
+    for (const auto* name : {"log", "state.db", "state.db-wal"}) {
+      const auto file = std::string(folder) + name;
+      if (!fs::is_regular_file(directory + "/" + file, ignored)) continue;
+      fs::create_directories(kept / folder, ignored);
+      if (fs::copy_file(directory + "/" + file, kept / file, ignored))
+        std::printf("kept: %s\n", (kept / file).c_str());
+    }
+}
+
 }  // namespace
 
 Directory::Directory() {
@@ -121,6 +136,7 @@ Directory::Directory() {
   path_ = ::mkdtemp(name);
 }
 Directory::~Directory() {
+  if (current_test.failed) keep_evidence(path_);
   // When an agent ends, its tasks keep running, and the tmpfs with their secrets stays mounted.
   for (const auto pid : supervisors_below(path_)) ::kill(pid, SIGTERM);
   await([&] { return supervisors_below(path_).empty(); }, 10s);

@@ -5,7 +5,6 @@ import ctypes
 import dataclasses
 import http.client
 import json
-import os
 import socket
 import ssl
 import threading

@@ -2,7 +2,6 @@
 #include "agent/client/drivers/docker/policy.h"
 
 #include <algorithm>
-#include <filesystem>
 
 #include <fcntl.h>
 
@@ -60,25 +59,31 @@ core::Result<std::string> source_of(const Mount& mount, const TaskDirs& dirs, co
   return pins.add(std::move(exact), rules);
 }
 
-// Compares files and not names, so it also sees a folder that is mounted twice.
-core::Result<bool> leads_into(const std::string& path, const std::string& folder) {
-  std::error_code error;
-  auto real = std::filesystem::weakly_canonical(path, error);
-  const auto other = error ? real : std::filesystem::weakly_canonical(folder, error);
-  if (error) return Error{Errc::io, "cannot compare " + path + " with " + folder + ": " + error.message()};
-  for (; real != other && !std::filesystem::equivalent(real, other, error); real = real.parent_path())
-    if (!real.has_relative_path()) return false;
-  return true;
+// With a slash at its end. An engine creates the folders that are missing.
+core::Result<std::string> without_links(const std::string& path) {
+  const auto found = paths::find_on_node(path);
+  if (found.ok()) {
+    TRY(const auto real, paths::real_path(found->number()));
+    return real == "/" ? real : real + "/";
+  }
+  const auto slash = path.rfind('/');
+  const auto name = path.substr(slash + 1);
+  if (found.error().code != Errc::not_found || slash == std::string::npos || name == "..")
+    return found.error();
+  TRY(const auto above, without_links(slash == 0 ? "/" : path.substr(0, slash)));
+  return name.empty() || name == "." ? above : above + name + "/";
 }
 
 core::Status check_unprotected(const Mount& mount, const core::model::Task& task) {
   const auto listed = task.meta.find(core::model::kProtectedPathsMeta);
   if (listed == task.meta.end() || mount.has("ro")) return core::ok_status();
   TRY(const auto protected_paths, core::from_json<std::vector<std::string>>(listed->second));
+  TRY(const auto source, without_links(mount.source));
   for (const auto& path : protected_paths) {
-    TRY(const auto is_inside, leads_into(mount.source, path));
-    TRY(const auto contains, leads_into(path, mount.source));
-    if (is_inside || contains)
+    const auto other = without_links(path);
+    if (!other.ok() && other.error().code == Errc::denied) continue;  // in /proc
+    TRY(other);
+    if (source.starts_with(*other) || other->starts_with(source))
       return Error{Errc::denied, core::quoted(mount.source) + " shares files with " + core::quoted(path) +
                                      " on this node, which the task must not write to; mount something else "
                                      "at " +

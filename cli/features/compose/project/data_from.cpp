@@ -25,7 +25,9 @@ core::Status restrict_run_in_copy(const Call& call, const std::optional<core::mo
   const auto source = registered ? core::compose::copied_project(*registered) : "";
   if (source.empty()) return core::ok_status();
   TRY(const auto original, registered_job(call, source));
-  return original ? core::compose::prevent_shared_writes(*original, run) : core::ok_status();
+  if (original) return core::compose::prevent_shared_writes(*original, run);
+  core::compose::keep_protected_paths(*registered, run);
+  return core::ok_status();
 }
 
 core::Status copy_volumes(const Call& call, const std::string& source, const core::model::Job& job,

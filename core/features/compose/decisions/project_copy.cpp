@@ -120,15 +120,14 @@ void protect_paths_of(const model::Job& original, model::Job& job) {
   if (!paths.empty()) protect_paths(to_json(std::vector(std::from_range, paths)), job);
 }
 
-// The folders of an original that is down are still there.
+}  // namespace
+
 void keep_protected_paths(const model::Job& registered, model::Job& job) {
   for (const auto& group : registered.groups)
     for (const auto& task : group.tasks)
       if (const auto paths = task.meta.find(model::kProtectedPathsMeta); paths != task.meta.end())
         return protect_paths(paths->second, job);
 }
-
-}  // namespace
 
 Status prevent_shared_writes(const model::Job& original, model::Job& job) {
   for (const auto& group : job.groups)

@@ -15,6 +15,8 @@ std::string copied_project(const model::Job& job);
 // Errc::rejected if the job would write to a volume, or to a path of a node, that the original mounts.
 // Otherwise has its nodes refuse the paths that lead there through links.
 Status prevent_shared_writes(const model::Job& original, model::Job& job);
+// For an original that is down, whose folders are still there: the paths that the copy has protected before.
+void keep_protected_paths(const model::Job& registered, model::Job& job);
 
 // Notes `source` in the job, and removes what belongs to that project alone: backups, and the routes for its
 // domains. Returns a sentence for each removal. `original` is its job, and `registered` the present version

@@ -140,6 +140,7 @@ TEST_CASE("canaries of a system job replace what runs on a share of the nodes",
   }
   SECTION("a canary that is lost with its node is replaced on another") {
     f.set_node(f.newest(*job)->node_id, NodeStatus::down);
+    f.pass(limits::kRebootAwaited);  // until then, what is not replaced waits for its node
     f.run(*job, trigger::kNodeUpdate);
     CHECK(f.running(*job) == "2o 1s 1n");
   }

@@ -179,7 +179,11 @@ TEST_CASE("a certificate makes one node, also with two registrations in flight",
 TEST_CASE("a client before the last release is refused, also if old data has its node", "[server][level]") {
   Enrolling c;
   auto old = c.registration(1, "");
-  old.node.attributes = test::NodeBuilder(1).attribute(model::kLevelAttribute, "5").build().attributes;
+  old.node.attributes = test::NodeBuilder(1)
+                            .attribute(model::kInstanceAttribute, "a")
+                            .attribute(model::kLevelAttribute, "5")
+                            .build()
+                            .attributes;
   CHECK_THAT(c.run(old), Contains("client node-1 runs a release before 0.6"));
   REQUIRE(c.finish(Prepared(Write{model::NodeRegistered{old.node, {}}, {}})) == "");
   CHECK_THAT(c.run(c.heartbeat(1, "")), Contains("upgrade through 0.6"));

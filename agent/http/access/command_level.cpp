@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MPL-2.0
-#include "agent/http/command_level.h"
+#include "agent/http/access/command_level.h"
 
 #include <format>
 
