@@ -337,7 +337,7 @@ class Judge {
       return find(Health::deploying, {.text = "queued behind earlier dispatches (max_running)"});
     // That group has a finding of its own if it is in trouble.
     if (model::is_group_wait(text))
-      return find(Health::deploying, {.text = "group " + group.name + " waits for " + text});
+      return find(Health::deploying, {.text = std::format("group {} waits for {}", group.name, text)});
     const auto awaited = model::read_awaited(text);
     const auto other = awaited.ok() ? view_.job({job_.ns, awaited->job}) : nullptr;
     const auto* health = other ? model::stored_health(view_, key(*other)) : nullptr;

@@ -70,6 +70,8 @@ def scenarios(names: list[str]) -> list[Source]:
     by_name = {one.name: one for one in listing.SCENARIOS}
     chosen = []
     for name in names or ['features/', 'kernel/']:
+        if not name.endswith('/') and name not in by_name:
+            sys.exit(f'no scenario is called {name}')
         chosen += [one.name for one in listing.scenarios_in(name)] if name.endswith('/') else [name]
 
     def run(name: str, skip_reason: str, call: Call) -> Outcome:

@@ -22,7 +22,7 @@ std::string eval_wait(const model::Evaluation& eval) {
   for (const auto& [group, metric] : eval.failed_groups)
     causes.push_back(std::format("group {}: {}", group, model::failure_text(metric)));
   for (const auto& [group, awaited] : eval.waits_for)
-    causes.push_back(std::format("group {} waits for {}", group, join(awaited, ", ")));
+    causes.push_back(std::format("group {}: waiting for {}", group, join(awaited, ", ")));
   return causes.empty() ? "is blocked" : "is blocked: " + join(causes, "; ");
 }
 

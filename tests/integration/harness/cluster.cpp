@@ -136,7 +136,7 @@ Directory::Directory() {
   path_ = ::mkdtemp(name);
 }
 Directory::~Directory() {
-  if (current_test.failed) keep_evidence(path_);
+  if (test::current_test.failed) keep_evidence(path_);
   // When an agent ends, its tasks keep running, and the tmpfs with their secrets stays mounted.
   for (const auto pid : supervisors_below(path_)) ::kill(pid, SIGTERM);
   await([&] { return supervisors_below(path_).empty(); }, 10s);

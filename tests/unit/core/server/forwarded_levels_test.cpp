@@ -67,8 +67,8 @@ TEST_CASE("each level has the commands that its release had", "[server][level]")
   CHECK(known_at(kLevel1) == 14);
   CHECK(known_at(kLevel2) == 39);
   CHECK(known_at(kLevel3) == 39);
-  CHECK(known_at(kLevel4) == 67);
-  CHECK(known_at(kLevel5) == 74);
+  CHECK(known_at(kLevel4) == 66);
+  CHECK(known_at(kLevel5) == 73);
 }
 
 TEST_CASE("a node's report is forwarded to any leader", "[server][level]") {

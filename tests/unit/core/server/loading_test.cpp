@@ -6,6 +6,7 @@
 #include "core/features/machines/model/event_members.h"
 #include "core/model/access/members.h"
 #include "core/model/cluster/cluster.h"
+#include "core/model/settings/cluster_level.h"
 #include "core/server/forwarding.h"
 #include "core/server/rpc/methods.h"
 #include "core/server/server.h"
@@ -36,6 +37,8 @@ std::shared_ptr<const model::StateView> outline() {
     model::Node node;
     node.id = id;
     node.secret_id = "secret";
+    node.attributes =
+        std::map<std::string, std::string>{{model::kLevelAttribute, to_string(core::kOwnLevel)}};
     node.status = id == kDown ? model::NodeStatus::down : model::NodeStatus::ready;
     cluster.apply({{Index{1}, model::NodeChanged{std::make_shared<const model::Node>(std::move(node))}}});
   }
