@@ -145,9 +145,18 @@ PCH_test := $(PCH_BASE) catch2/catch.hpp
 PROFILES := fast small catching test mutable
 
 else ifneq ($(filter quick debug sanitized,$(VARIANT)),)
-COMPILER := clang++-22
-CC := $(CCACHE) clang-22
-COMPILER_PACKAGES := clang-22 lld-22 $(if $(SAN),libclang-rt-22-dev)
+# Debian 12 has version 22 only among its security updates.
+HAS_CLANG_22 := $(shell command -v clang++-22 || \
+  apt-get indextargets --no-release-info 2>/dev/null | grep bookworm-security)
+CLANG := $(if $(DEBIAN_12),$(if $(HAS_CLANG_22),22,19),22)
+COMPILER := clang++-$(CLANG)
+CC := $(CCACHE) clang-$(CLANG)
+COMPILER_PACKAGES := clang-$(CLANG) lld-$(CLANG) \
+  $(if $(SAN),libclang-rt-$(CLANG)-dev)
+# One version cannot read the other's precompiled headers.
+FLAG_FILES += $(OUT)/$(COMPILER).used
+$(OUT)/$(COMPILER).used:
+	@mkdir -p $(@D) && rm -f $(@D)/*.used && touch $@
 # By itself, clang takes the library of Debian's GCC.
 WITH_GCC := --gcc-install-dir=$(GCC_FOLDER)
 DEPS := deps
