@@ -288,7 +288,11 @@ bool ends_wait(const model::Allocation& alloc, const model::AllocClientUpdate& u
   if (alloc.health.healthy || !update.health.healthy || alloc.previous_allocation->empty()) return false;
   const auto job = view.job(alloc.job_key());
   const auto* group = job ? job->group(alloc.task_group) : nullptr;
-  const auto previous = view.alloc(*alloc.previous_allocation);
+  auto previous = view.alloc(*alloc.previous_allocation);
+  // An earlier replacement may have ended before it was healthy.
+  while (previous && previous->terminal() && !previous->is_healthy() &&
+         !previous->previous_allocation->empty())
+    previous = view.alloc(*previous->previous_allocation);
   // An unhealthy replacement is stopped if the drain was cancelled.
   if (!*update.health.healthy)
     return previous && !previous->terminal() && previous->desired_transition.surge.value_or(false);
