@@ -24,7 +24,8 @@ trap 'rm -rf --one-file-system "$work"' EXIT
 trap 'exit 1' INT TERM
 machine=$work/machine
 
-unshare --mount mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io --include=git,make "$suite" "$machine"
+# Node.js needs libatomic.
+unshare --mount mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io --include=git,make,libatomic1 "$suite" "$machine"
 cat /etc/hosts >"$machine/etc/hosts"
 # The same paths as here, because they are part of the keys of the compiler cache.
 node=$(node --print process.execPath)
