@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <grp.h>
+#include <link.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -13,6 +14,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
@@ -48,6 +50,22 @@ constexpr std::pair<const char*, const char*> kSandboxFiles[] = {
 
 core::Status checked(int result, std::string_view what) {
   return result == 0 ? core::ok_status() : posix::failure(what);
+}
+
+// The sandbox runs this program again. One that was built from source may have GCC's libraries in another
+// place.
+std::vector<std::string> libraries_outside_system() {
+  std::vector<std::string> out;
+  ::dl_iterate_phdr(
+      [](dl_phdr_info* object, std::size_t, void* found) {
+        const std::string_view path = object->dlpi_name;
+        const auto is_in = [&](const char* folder) { return path.starts_with(std::string(folder) + "/"); };
+        if (path.starts_with('/') && std::ranges::none_of(kSystemFolders, is_in))
+          static_cast<std::vector<std::string>*>(found)->emplace_back(path);
+        return 0;
+      },
+      &out);
+  return out;
 }
 
 // The root is a new file system that only this process has, so its paths need no care.
@@ -95,6 +113,7 @@ class RootBuilder {
     for (const auto* device : kSandboxDevices) TRY(bind(device, device, {.devices = true}));
     const auto own = std::format("mode=755,uid={0},gid={0}", kSandboxFirstId);
     for (const auto* folder : {"/tmp", "/run", "/var"}) TRY(mount("tmpfs", folder, 0, own.c_str()));
+    for (const auto& library : libraries_outside_system()) TRY(bind(library, library, {.read_only = true}));
     return core::ok_status();
   }
 
