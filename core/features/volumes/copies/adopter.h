@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 // The leader's duty after the servers were restored from an older snapshot: it adopts the copy that has all
-// writes to a volume, and holds a volume whose copies differ.
+// writes to a volume, and holds a volume whose copies differ. It also clears the way for an undelete.
 #pragma once
 
 #include <vector>

@@ -4,6 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/base/limits/instance_volumes.h"
+#include "core/features/volumes/copies/adopter.h"
+#include "core/features/volumes/copies/adoption.h"
 #include "core/features/volumes/copies/failover.h"
 #include "core/features/volumes/copies/problems.h"
 #include "core/features/volumes/copies/survey.h"
@@ -233,6 +235,36 @@ TEST_CASE("an instance leaves a dead node with unwritten volumes, and a late wri
     report({.digest = "brought back"});
   }
   CHECK(s.fed.view().get<GivenUpVolume>(old.id) == nullptr);
+}
+
+TEST_CASE("an undelete also stops the allocation of a plan that was in flight", "[volumes]") {
+  ComposedShop s;
+  s.run();
+  const auto volume = s.volume("a[0]");
+  const TrashEntry entry{.id = "0123456789", .volume = volume, .time = {s.fed.feed.time()}};
+  REQUIRE(s.ask(server::ReportCopies{volume.node,
+                                     s.fed.view().node(volume.node)->secret_id,
+                                     {.trash = {entry}, .digest = "in the trash"}}) == "");
+  auto setting = s.setting();
+  auto blind =
+      server::adoption({.volume = &volume}, volume.node, volume, {volume.generation.id, entry.id}, setting)
+          .value();
+  const auto user = std::exchange(blind.stop, {}).at(0);
+  blind.evals.clear();
+  s.fed.done(blind);
+
+  server::Adopter adopter;
+  const auto lead = [&] {
+    auto now = s.setting();
+    adopter.rebuild(s.fed.view(), Instant{});
+    const auto events = adopter.advance(now, Instant{});
+    for (const auto& event : events) s.fed.done(event);
+    return events.size();
+  };
+  CHECK(lead() == 1);
+  CHECK(s.fed.view().alloc(user)->desired_transition.migrate == true);
+  CHECK(lead() == 0);
+  CHECK(adopter.next_deadline());
 }
 
 TEST_CASE("a group whose volumes are apart is told the move that brings them together", "[volumes][moves]") {
