@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # Every lint check; fails if one of them does. Ends with "N passed, N failed" like the tests.
 cd "$(dirname "$0")/../.." || exit 1
-[ "$(id -u)" != 0 ] || tests/deps.sh clang-format clang-tidy-22 python3 shellcheck eslint
+[ "$(id -u)" != 0 ] || tests/deps.sh clang-format clang-22 clang-tidy-22 python3 shellcheck eslint
 passed=0
 failed=0
 out=$(mktemp)

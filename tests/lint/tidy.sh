@@ -3,7 +3,9 @@
 # clang-tidy over all code, tests too, with the checks of .clang-tidy. Files are read in groups, as in the
 # build; a group that has passed is read again only after a change that reaches it. FILES=core/raft picks a folder.
 cd "$(dirname "$0")/../.." || exit 1
-command -v clang-tidy-22 >/dev/null || { echo "skipped: clang-tidy-22 is not installed"; exit 0; }
+for program in clang-tidy-22 clang++-22; do
+  command -v "$program" >/dev/null || { echo "skipped: $program is not installed"; exit 0; }
+done
 units=$(mktemp -d)
 trap 'rm -rf "$units"' EXIT
 # shellcheck disable=SC2086  # FILES is a list
@@ -18,15 +20,29 @@ export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
 key=$({ clang-tidy-22 --version; cat .clang-tidy; } | grep -v 'Host CPU' | sha256sum)
 library=--gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")
 code=0
-# tidy PATTERN FLAG: reads the units whose names match.
+flags="$(cat compile_flags.txt) $library -w -DCATCH_CONFIG_ENABLE_BENCHMARKING"
+# tidy PATTERN FLAG...: reads the units whose names match, the largest first, and removes them.
 tidy() {
-  # shellcheck disable=SC2046  # one flag a line
-  find "$units" -name "$1" -print0 | xargs -0 -P "$(nproc)" -I FILE tests/lint/cached.sh "$key" FILE \
-    clang-tidy-22 --quiet --config-file=.clang-tidy FILE -- $(cat compile_flags.txt) "$library" -w "$2" 2>>"$units/errors" || code=1
+  pattern=$1
+  shift
+  # shellcheck disable=SC2086  # a list
+  find "$units" -name "$pattern" -printf '%s %p\n' | sort -rn | cut -d' ' -f2 | xargs -P "$(nproc)" -I FILE tests/lint/cached.sh "$key" FILE \
+    clang-tidy-22 --quiet --config-file=.clang-tidy FILE -- $flags "$@" 2>>"$units/errors" || code=1
+  find "$units" -name "$pattern" -delete
+}
+# precompile NAME HEADER...: the headers that most units include are parsed once, as in the build.
+precompile() {
+  name=$1
+  shift
+  printf '#include "%s"\n' core/base/precompiled.h core/model/precompiled.h "$@" >"$units/$name.h"
+  # shellcheck disable=SC2086  # a list
+  clang++-22 $flags -xc++-header -fpch-instantiate-templates "$units/$name.h" -o "$units/$name.pch" || exit 1
 }
 # See WITH_RAPIDJSON in .make/flags.mk.
 tidy core_base_json.o.cpp -fdelayed-template-parsing
-rm -f "$units/core_base_json.o.cpp"
-tidy '*.cpp' -DCATCH_CONFIG_ENABLE_BENCHMARKING
+precompile test catch2/catch.hpp
+tidy '*_tests-*.cpp' -include-pch "$units/test.pch"
+precompile model
+tidy '*.cpp' -include-pch "$units/model.pch"
 [ "$code" = 0 ] || grep -v 'warnings\{0,1\} generated\|^Suppressed\|^Use -header-filter' "$units/errors"
 exit "$code"
