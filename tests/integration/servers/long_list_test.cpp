@@ -15,10 +15,9 @@ TEST_CASE("a long list of allocations is the same in pieces, compressed, and rea
   Region region("global", 1);
   REQUIRE(region.formed());
   const auto& agent = region[0];
-  auto node = test::NodeBuilder(1).build();
+  auto node = test::NodeBuilder(1).attribute("driver.raw_exec", "1").build();
   node.status = core::model::NodeStatus::ready;
   node.resources.cpu = node.resources.memory_mb = node.resources.disk_mb = 1'000'000;
-  node.attributes = core::model::StringMap({{"driver.raw_exec", "1"}, {"kernel.name", "linux"}});
   node.drivers = core::model::Drivers{
       {"raw_exec",
        {.attributes = {}, .detected = true, .healthy = true, .health_description = "", .update_time = {}}}};
@@ -27,7 +26,10 @@ TEST_CASE("a long list of allocations is the same in pieces, compressed, and rea
                             core::Rng(1));
   pool.request({{"127.0.0.1", static_cast<std::uint16_t>(agent.ports().rpc)}},
                core::server::RegisterNode::kMethod, core::to_json(core::server::RegisterNode{node}), {},
-               [&](const auto&) { t.stop(); });
+               [&](const auto& answer) {
+                 CHECK(answer.ok());
+                 t.stop();
+               });
   t.run();
   auto job = api_job("many", "exit 0", 10);
   REQUIRE(agent.put("/v1/jobs", job.replace(job.find("\"Count\":1"), 9, "\"Count\":3000")).status == 200);
