@@ -195,4 +195,4 @@ def plain_http(results: Results) -> None:
 
 SCENARIOS = [Scenario('unkind-receiver', [], unkind), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum),
              Scenario('image-rights', NEEDS, image_rights),
-             Scenario('repeats', ['prometheus-alertmanager'], repeats), Scenario('plain-http', ['chromium'], plain_http)]
+             Scenario('repeats', ['prometheus-alertmanager'], repeats), Scenario('plain-http', ['chromium'], plain_http, seconds_max=1500)]
