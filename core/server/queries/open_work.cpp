@@ -7,6 +7,7 @@
 
 #include "core/base/limits.h"
 #include "core/base/text/join.h"
+#include "core/model/alloc/migration.h"
 #include "core/model/settings/restore_roll.h"
 #include "core/procedures/adapters.h"
 #include "core/server/feature_table.h"
@@ -32,6 +33,28 @@ void add_open_alloc(const model::Allocation& alloc, std::string_view doing, Open
        std::format("allocation {:.8} ({}) {} on {}", alloc.id.text, alloc.name, doing, alloc.node_name)});
 }
 
+// An allocation counts as running once one of its tasks does, such as a prestart task.
+bool has_task_to_start(const model::Allocation& alloc) {
+  const auto* group = alloc.job ? alloc.job->group(alloc.task_group) : nullptr;
+  if (group == nullptr || group->tasks.size() < 2 || alloc.task_states.untroubled()) return false;
+  const auto states = alloc.task_states.unpack();
+  return std::ranges::any_of(group->tasks, [&](const model::Task& task) {
+    const auto state = states.find(task.name);
+    return state != states.end() && state->second.state == model::TaskStatus::pending &&
+           !(task.lifecycle && task.lifecycle->hook == model::LifecycleHook::poststop);
+  });
+}
+
+// Empty if nothing is left to do. `ends`: it is meant to finish.
+std::string_view open_step(const model::Allocation& alloc, bool ends) {
+  if (alloc.server_terminal()) return "stops";
+  if (alloc.client_status == model::ClientStatus::pending) return "starts";
+  if (ends) return "runs";
+  if (alloc.client_status != model::ClientStatus::running) return "";
+  if (has_task_to_start(alloc)) return "starts";
+  return alloc.deployment_id->empty() && model::awaits_verdict(alloc) ? "has yet to become healthy" : "";
+}
+
 // `ends`: its allocations are meant to finish.
 void add_work_of_job(const model::JobKey& job, bool ends, OpenWork& work) {
   if (work.full()) return;
@@ -45,10 +68,8 @@ void add_work_of_job(const model::JobKey& job, bool ends, OpenWork& work) {
                 std::format("evaluation {:.8} of {} {}", eval->id.text, job.id.text, eval_wait(*eval))});
   work.view.each_brief_of(job, [&](const model::AllocBrief& alloc) {
     if (alloc.client_terminal() || work.full()) return;
-    if (alloc.server_terminal()) return add_open_alloc(alloc.read(), "stops", work);
-    if (alloc.client_status == model::ClientStatus::pending)
-      return add_open_alloc(alloc.read(), "starts", work);
-    if (ends) add_open_alloc(alloc.read(), "runs", work);
+    const auto& whole = alloc.read();
+    if (const auto step = open_step(whole, ends); !step.empty()) add_open_alloc(whole, step, work);
   });
 }
 

@@ -64,6 +64,34 @@ TEST_CASE("an allocation is open while it starts or stops, and while it runs a b
   CHECK(work.open() == (is_open ? "allocation" : ""));
 }
 
+TEST_CASE("a running allocation is open while a task waits, unless that is for the end", "[server][settle]") {
+  const auto hook = GENERATE(LifecycleHook::poststart, LifecycleHook::poststop);
+  Work work;
+  auto job = *work.job;
+  auto& tasks = job.groups[0].tasks;
+  tasks.push_back(tasks[0]);
+  tasks[1].name = "later";
+  tasks[1].lifecycle.emplace().hook = hook;
+  auto alloc =
+      test::AllocBuilder(std::make_shared<const Job>(job), work.node).client(ClientStatus::running).build();
+  TaskStates states;
+  states[tasks[0].name].state = TaskStatus::running;
+  states["later"].state = TaskStatus::pending;
+  alloc.task_states = states;
+  work.put(AllocChanged{std::make_shared<const Allocation>(alloc)});
+  CHECK(work.open() == (hook == LifecycleHook::poststop ? "" : "allocation"));
+}
+
+TEST_CASE("a replacement is open until its client has judged it", "[server][settle]") {
+  const auto healthy = GENERATE(std::optional<bool>(), std::optional(true), std::optional(false));
+  Work work;
+  auto alloc = test::AllocBuilder(work.job, work.node).client(ClientStatus::running).build();
+  alloc.previous_allocation = AllocId{test::uuid(9)};
+  alloc.health.healthy = healthy;
+  work.put(AllocChanged{std::make_shared<const Allocation>(alloc)});
+  CHECK(work.open() == (healthy ? "" : "allocation"));
+}
+
 TEST_CASE("a job that was purged is open until its allocations have stopped", "[server][settle]") {
   Work work;
   work.place(DesiredStatus::stop, ClientStatus::running);
