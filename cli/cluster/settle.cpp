@@ -5,7 +5,7 @@
 
 #include "cli/command.h"
 #include "cli/common/job_health.h"
-#include "cli/common/pause.h"
+#include "cli/common/progress.h"
 #include "core/base/text/integer.h"
 #include "core/server/queries/open_work.h"
 
@@ -29,7 +29,8 @@ core::Result<core::Duration> settle_timeout(const Call& call) {
 core::Result<Reply> await_settlement(Call& call, const std::string& path) {
   // Proxies end requests that are silent for a minute.
   constexpr core::Duration kRequestWait = std::chrono::seconds(45);
-  constexpr core::Duration kAnswerGrace = std::chrono::seconds(15), kRetryPause = std::chrono::seconds(1);
+  constexpr core::Duration kAnswerGrace = std::chrono::seconds(15),
+                           kRetryPause = std::chrono::milliseconds(500);
   const auto since = call.has("since") ? call.text("since") : "0";
   if (!core::parse_integer<std::uint64_t>(since)) return call.misused("-since must be an index");
   TRY(const auto timeout, settle_timeout(call));
@@ -41,16 +42,16 @@ core::Result<Reply> await_settlement(Call& call, const std::string& path) {
   };
   auto reply = ask({});
   if (!reply.ok()) return reply;
-  while (left() > core::Duration::zero()) {
-    if (reply.ok()) {
-      TRY(const auto found, call.shown<Settlement>(kSettleFails, reply->body.root()));
-      if (found.settled) break;
-    } else {
-      if (reply.error().code == core::Errc::not_found || reply.error().code == core::Errc::denied) break;
-      pause_for(kRetryPause);
-    }
+  TRY(const auto first, call.shown<Settlement>(kSettleFails, reply->body.root()));
+  if (first.settled || timeout == core::Duration::zero()) return reply;
+  TRY(poll_progress(kRetryPause, [&]() -> core::Result<bool> {
     reply = ask(std::clamp(left(), core::Duration::zero(), kRequestWait));
-  }
+    if (left() <= core::Duration::zero()) return true;
+    if (!reply.ok())
+      return reply.error().code == core::Errc::not_found || reply.error().code == core::Errc::denied;
+    TRY(const auto found, call.shown<Settlement>(kSettleFails, reply->body.root()));
+    return found.settled;
+  }));
   return reply;
 }
 
@@ -76,7 +77,8 @@ void show_failed_deployment(const Call& call, const std::string& job_path) {
   if (!all.ok() || all->empty()) return;
   std::ranges::sort(*all, std::greater{}, &Deployment::create_index);
   const auto& newest = all->front();
-  const bool is_rollback = all->size() > 1 && (*all)[1].status_description.contains(" - rolling back") &&
+  // The entry that fails a deployment also registers the version of its rollback.
+  const bool is_rollback = all->size() > 1 && (*all)[1].modify_index >= newest.job_modify_index &&
                            newest.status != core::model::DeploymentStatus::failed;
   if (const auto& one = is_rollback ? (*all)[1] : newest; one.status == core::model::DeploymentStatus::failed)
     call.out(std::format("Deployment of version {}: {}", one.job_version, one.status_description));

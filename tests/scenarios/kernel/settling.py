@@ -73,7 +73,7 @@ def settling(results: Results) -> None:
 
 def outcomes(results: Results) -> None:
     api = Fleet(1, 1, patient=True).api
-    failing = 'update {\nmin_healthy_time = "1s"\nauto_revert = true\n}\nrestart {\nattempts = 0\nmode = "fail"\n}'
+    failing = 'update {\nmin_healthy_time = "1s"\nprogress_deadline = "0s"\nauto_revert = true\n}\nrestart {\nattempts = 0\nmode = "fail"\n}'
     submit(api, job('web', group=failing))
     results.check('Deployment' not in (said := api.command('job', 'settle', 'web')[1]), said)
     submit(api, job('web', 'exit 1', group=failing))
