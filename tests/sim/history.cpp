@@ -36,6 +36,7 @@ Outcome History::run() {
   watchers_.start();
   backups_.start();
   faults_.start(strikes_);
+  if (options_.rebalance == core::Duration::zero()) watch_settling();  // its schedule is a cause of its own
   world_.run_until(core::Instant{trouble_});
   faults_.stop();
   cluster_.heal();
@@ -63,6 +64,16 @@ Outcome History::run() {
           .reads = ledger_.reads(),
           .entries = ledger_.entries().size(),
           .faults = faults_.count()};
+}
+
+void History::watch_settling() {
+  constexpr core::Duration kRound = std::chrono::milliseconds(250);
+  world_.after(kRound, [this] {
+    if (const auto* leader = cluster_.leader(); leader != nullptr && !leader->server().loading())
+      if (auto breach = settling_.see(*leader->server().view()); !breach.empty())
+        return world_.fail(std::move(breach));
+    watch_settling();
+  });
 }
 
 // If messages carry a single entry, each read from disk, a server that missed thousands needs minutes to

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tests/sim/backups.h"
+#include "tests/sim/checks/settling_watch.h"
 #include "tests/sim/faults.h"
 #include "tests/sim/feature.h"
 #include "tests/sim/isolation.h"
@@ -37,6 +38,7 @@ class History {
   const std::vector<Strike>& planned() const { return planned_; }
 
  private:
+  void watch_settling();
   void wait_for_the_slow();
   void wait_for_launches();
   // The work that is not finished yet; empty if there is none.
@@ -56,6 +58,7 @@ class History {
   Watchers watchers_;
   Backups backups_;
   Participants participants_;
+  SettlingWatch settling_;
   std::optional<Isolation> isolation_;
 };
 

@@ -17,21 +17,25 @@
 namespace sim {
 namespace {
 
+// Of the job that is checked. They are read once, since unpacking them is most of the work.
+using Allocs = std::vector<core::model::AllocPtr>;
+
 // No two live allocations of a job have the same name. A canary has the name of the allocation that it may
 // replace. Once it is promoted, only an allocation of an older version may still have this name. One that
 // is drained with migrate.surge runs beside its replacement.
-std::string check_names(const core::model::Job& job, const core::model::StateView& state) {
+std::string check_names(const core::model::Job& job, const Allocs& allocs,
+                        const core::model::StateView& state) {
   std::set<core::AllocId> promoted;
   for (const auto& deployment : state.deployments_of(core::model::key(job)))
     for (const auto& [name, group] : deployment->groups)
       if (group.promoted) promoted.insert(group.placed_canaries.begin(), group.placed_canaries.end());
-  auto allocs = state.allocs_of(core::model::key(job));
-  std::stable_sort(allocs.begin(), allocs.end(), [](const auto& x, const auto& y) {
+  auto by_version = allocs;
+  std::stable_sort(by_version.begin(), by_version.end(), [](const auto& x, const auto& y) {
     return core::sched::version_order(*x) < core::sched::version_order(*y);
   });
   std::map<std::pair<std::string, core::NodeId>, core::sched::VersionOrder>
       bearers;  // the newest of each name
-  for (const auto& alloc : allocs) {
+  for (const auto& alloc : by_version) {
     if (alloc->terminal() || alloc->is_canary() || alloc->desired_transition.surge.value_or(false)) continue;
     const auto version = core::sched::version_order(*alloc);
     const auto [before, first] =
@@ -44,8 +48,8 @@ std::string check_names(const core::model::Job& job, const core::model::StateVie
 }
 
 // An allocation has the resources that its own version of the job asks for. A run of lego reserves none.
-std::string check_resources(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto& alloc : state.allocs_of(core::model::key(job)))
+std::string check_resources(const core::model::Job& job, const Allocs& allocs) {
+  for (const auto& alloc : allocs)
     if (core::model::amount(*alloc).cpu != (core::sched::privileges_of(job).reserves_nothing
                                                 ? 0
                                                 : alloc->job->groups[0].tasks[0].resources->cpu))
@@ -63,13 +67,14 @@ bool took_on_version(const core::model::Allocation& alloc, const core::model::Al
 // are promoted, no other allocations of the new version are placed. Exceptions are allocations that existed
 // before and are updated in place, replacements of lost ones, and those of system jobs on further nodes or
 // after a purged job.
-std::string check_deployments(const core::model::Job& job, const core::model::StateView& state) {
+std::string check_deployments(const core::model::Job& job, const Allocs& allocs,
+                              const core::model::StateView& state) {
   std::size_t active = 0;
   for (const auto& deployment : state.deployments_of(core::model::key(job))) {
     if (!deployment->active()) continue;
     if (++active > 1) return job.id.text + " has two deployments at a time";
     std::map<std::string, std::int64_t> canaries;
-    for (const auto& alloc : state.allocs_of(core::model::key(job))) {
+    for (const auto& alloc : allocs) {
       if (alloc->terminal() || *alloc->deployment_id != deployment->id) continue;
       const auto group = deployment->groups.find(alloc->task_group);
       if (group == deployment->groups.end() || !group->second.awaits_promotion()) continue;
@@ -89,10 +94,11 @@ std::string check_deployments(const core::model::Job& job, const core::model::St
 // A deployment never has more replacements in a group that are not healthy than `max_parallel` allows.
 // Replacements of lost or failed allocations do not count, nor of those that were stopped before the
 // deployment began: it took nothing away there.
-std::string check_pace(const core::model::Job& job, const core::model::StateView& state) {
+std::string check_pace(const core::model::Job& job, const Allocs& allocs,
+                       const core::model::StateView& state) {
   for (const auto& deployment : state.deployments_of(core::model::key(job))) {
     std::map<std::string, std::int64_t> by_group;
-    for (const auto& alloc : state.allocs_of(core::model::key(job))) {
+    for (const auto& alloc : allocs) {
       if (alloc->terminal() || *alloc->deployment_id != deployment->id || alloc->is_healthy()) continue;
       const auto before = state.alloc(*alloc->previous_allocation);
       if (!before || *before->desired_description != core::model::desired::kUpdating ||
@@ -108,8 +114,8 @@ std::string check_pace(const core::model::Job& job, const core::model::StateView
 }
 
 // A deployment is successful only if all that it had placed and that still runs is healthy.
-std::string check_success(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto& alloc : state.allocs_of(core::model::key(job))) {
+std::string check_success(const Allocs& allocs, const core::model::StateView& state) {
+  for (const auto& alloc : allocs) {
     if (alloc->terminal() || alloc->is_healthy()) continue;
     const auto deployment = state.deployment(*alloc->deployment_id);
     if (deployment && deployment->status == core::model::DeploymentStatus::successful)
@@ -148,8 +154,7 @@ std::string check_max_running(const core::model::Job& job, const core::model::St
 
 // An allocation that is drained with surge is stopped for that only at the deadline, or for a healthy
 // replacement.
-std::string check_surge(const core::model::Job& job, const core::model::StateView& state) {
-  const auto allocs = state.allocs_of(core::model::key(job));
+std::string check_surge(const Allocs& allocs) {
   for (const auto& alloc : allocs) {
     const auto& marks = alloc->desired_transition;
     if (!marks.surge.value_or(false) || marks.migrate.value_or(false) ||
@@ -317,9 +322,12 @@ std::string explained(std::string breach, const core::model::Job& job, const cor
 }  // namespace
 
 std::string check_job(const core::model::Job& job, const core::model::StateView& state) {
-  for (const auto check : {check_names, check_resources, check_deployments, check_pace, check_success,
-                           check_overlap, check_max_running, check_surge})
-    if (auto breach = check(job, state); !breach.empty()) return explained(std::move(breach), job, state);
+  const auto allocs = state.allocs_of(core::model::key(job));
+  for (const auto& breach :
+       {check_names(job, allocs, state), check_resources(job, allocs), check_deployments(job, allocs, state),
+        check_pace(job, allocs, state), check_success(allocs, state), check_overlap(job, state),
+        check_max_running(job, state), check_surge(allocs)})
+    if (!breach.empty()) return explained(breach, job, state);
   return "";
 }
 

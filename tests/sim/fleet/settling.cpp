@@ -4,23 +4,13 @@
 #include <format>
 
 #include "core/server/queries/open_work.h"
+#include "tests/sim/checks/settling_watch.h"
 #include "tests/sim/fleet/services.h"
 
 namespace sim::fleet {
 namespace {
 
 constexpr core::Duration kSettlingStep = 20ms, kSettlingMost = 15min, kQuietAfterwards = 20s;
-
-// What has ended may be collected as garbage, so it is left out.
-std::string moving_parts(const core::model::StateView& state, const core::model::JobKey& job) {
-  std::string out;
-  for (const auto& alloc : state.pick_of(job, core::model::holds_room))
-    out += std::format("{} is {} and to {}; ", label(*alloc), core::to_word(alloc->client_status),
-                       core::to_word(alloc->desired_status));
-  core::Index deployed;
-  for (const auto& one : state.deployments_of(job)) deployed = std::max(deployed, one->modify_index);
-  return out + "deployed at " + to_string(deployed);
-}
 
 }  // namespace
 
