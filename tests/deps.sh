@@ -9,7 +9,7 @@ libraries=$(awk -v release="${release:-99}" '!/^#/ && $3 <= release + 0 { print 
 required="binutils make ccache git patch $libraries rapidjson-dev catch2 esbuild node-mithril node-xterm
   libjs-codemirror sqlite3 curl openssl iproute2 busybox-static mount procps python3 containernetworking-plugins iptables nftables restic"
 programs="runc golang-github-containers-common docker.io docker-registry apache2-utils podman
-  default-jre-headless qemu-system-x86 seabios postgresql python3-grpcio python3-protobuf faketime chromium"
+  default-jre-headless qemu-system-x86 seabios postgresql python3-grpcio python3-protobuf faketime chromium-headless-shell"
 if [ "$release" = 12 ]; then
   required="$required node-llhttp"
   optional="libmimalloc2.0" # makes servers faster

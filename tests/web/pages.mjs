@@ -40,9 +40,10 @@ const tests = {
   ...everywhere
 };
 
-const chromium = process.env.CHROMIUM || onPath('chromium');
+const chromium = process.env.CHROMIUM || onPath('chromium-headless-shell');
 if (!chromium) {
-  console.log('skipped: chromium is not installed, so nobody looks at the web pages\n0 passed, 0 failed');
+  console.log(
+      'skipped: chromium-headless-shell is not installed, so nobody looks at the web pages\n0 passed, 0 failed');
   process.exit(0);
 }
 const program = process.env.NOMAD_BIN || 'build/nomad';

@@ -16,7 +16,7 @@ RELEASES = {'next-release': os.environ.get('NOMAD_NEXT_BIN', ROOT / 'build/relea
 # Versions in conda-forge. The integration tests use the same folders. OFFICIAL_NOMAD and so on may name other builds.
 CONDA = {'nomad': '1.11.3', 'vault': '2.0.1', 'consul': '1.7.3', 'traefik': '3.7', 'docker-compose': '5.5.1', 'minio': '2025.01.20.14.49.07'}
 CONDA_PACKAGES = {'minio': 'minio-server'}
-DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium': 'chromium', 'mmdebstrap': 'mmdebstrap',
+DEBIAN = {'prometheus': 'prometheus', 'dig': 'bind9-dnsutils', 'chromium-headless-shell': 'chromium-headless-shell', 'mmdebstrap': 'mmdebstrap',
           'dockerd': 'docker.io', 'podman': 'podman', 'buildah': 'buildah', 'promtool': 'prometheus', 'postgres': 'postgresql',
           'pebble': 'pebble', 'pebble-challtestsrv': 'pebble', 'lego': 'lego', 'tcpdump': 'tcpdump', 'pgrep': 'procps',
           'nginx': 'nginx-light', 'redis-server': 'redis-server', 'javac': 'default-jdk-headless', 'openssl': 'openssl',
