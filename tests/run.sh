@@ -5,26 +5,29 @@
 # A program may be followed by its arguments, in the same word: "build/quick/sim --seeds 4".
 # Those before the word --beside only compute. They run at low priority beside the later ones, which mostly wait.
 # NAME: only the test cases that match. REQUIRE_PROGRAMS: each skip fails unless allowed_skips.txt lists it.
+# TEST_QUEUE: the later ones share their budget with other runs (end_to_end/board.py).
 passed=0
 failed=0
 out=$(mktemp)
 notes=$(mktemp)
 beside=$(mktemp)
 trap 'rm -f "$out" "$notes" "$beside"' EXIT
+admit=${TEST_QUEUE:+tests/end_to_end/admit.py 0.6}
+# shellcheck disable=SC2086  # the emulator has arguments
 run() {
   case $1 in
   --beside) wait "$computing"; code=$?; cat "$beside"; return $code ;;
   *" "*) $1 ;;
   */integration | */integration-*) tests/end_to_end/main.py --cases "$1" ;;
   */quick/test-core | */quick/test-store) tests/shards.sh "$(nproc)" "$1" ${NAME:+"$NAME"} ;;
-  */test-*) ${EMULATOR:-} "$1" ${NAME:+"$NAME"} ;;
-  *) $1 ;;
+  */test-*) $admit ${EMULATOR:-} "$1" ${NAME:+"$NAME"} ;;
+  *) $admit "$1" ;;
   esac
 }
 case " $* " in *" --beside "*)
   # A command in the background would ignore Ctrl-C.
   printf '%s\n' "$@" | sed '/^--beside$/,$d' |
-    env --default-signal=INT -u REQUIRE_PROGRAMS nice -n 19 xargs -d '\n' "$0" >"$beside" 2>&1 &
+    env --default-signal=INT -u REQUIRE_PROGRAMS -u TEST_QUEUE nice -n 19 xargs -d '\n' "$0" >"$beside" 2>&1 &
   computing=$!
   while [ "$1" != --beside ]; do shift; done
   shift

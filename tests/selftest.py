@@ -16,8 +16,11 @@ from unittest import mock
 
 import check_all
 from check_all import ROOT, Step
-from end_to_end import costs, pool
 from soak.ledger import Ledger, Span, unannounced
+
+sys.path.append(str(ROOT / 'tests/end_to_end'))
+import costs
+import pool
 
 
 class WithFolder(unittest.TestCase):
@@ -126,9 +129,9 @@ class Queue(WithFolder):
                 if name == 'third':
                     third_runs.set()
                 return pool.Outcome('', int(third_runs.wait(60)), 0)
-            return pool.Test(name, run, resource, memory, 0 if name == 'third' else processors)
+            return pool.Test(name, run, pool.Claim(resource, memory, 0 if name == 'third' else processors))
         tests = [test('first', resource, memory), test('second', resource, memory), test('third', '', 1), test('too large', '', 11)]
-        ended = list(pool.run(tests, pool.Limits(1, 3, 10, 1), lambda: True))
+        ended = list(pool.run(tests, pool.Limits(1, 3, 10, 1), lambda: True, pool.Board(self.folder)))
         self.assertEqual((started[2:], [outcome.passed for _, outcome, _ in ended]), (['second', 'too large'], [1] * 4))
 
     def test_a_test_that_must_be_alone_runs_at_the_end(self) -> None:
@@ -141,9 +144,36 @@ class Queue(WithFolder):
                     both.wait()
                 events.append(f'{name} ends')
                 return pool.Outcome('', 1, 0)
-            return pool.Test(name, run, alone=alone)
-        list(pool.run([test('a', True), test('b', False), test('c', False), test('d', True)], pool.Limits(4, 4, 4 * pool.GIB), lambda: True))
+            return pool.Test(name, run, pool.Claim(alone=alone))
+        list(pool.run([test('a', True), test('b', False), test('c', False), test('d', True)], pool.Limits(4, 4, 4 << 30), lambda: True,
+                      pool.Board(self.folder)))
         self.assertEqual(events[4:], ['a starts', 'a ends', 'd starts', 'd ends'])
+
+    def test_queues_on_one_board_share_the_budget_and_a_large_test_is_not_kept_out(self) -> None:
+        board, limits, events = pool.Board(self.folder), pool.Limits(1, 8, 8 << 30, 1), []
+        small = board.add(pool.Claim(processors=0.3))
+
+        def queue(name: str, processors: float, asks: threading.Event) -> threading.Thread:
+            test = pool.Test(name, lambda: events.append(name) or pool.Outcome('', 1, 0), pool.Claim(processors=processors))
+            thread = threading.Thread(target=lambda: list(pool.run([test], limits, lambda: asks.set() or True, pool.Board(self.folder))), daemon=True)
+            thread.start()
+            return thread
+        large_asks = threading.Event()
+        large = queue('large', 0.9, large_asks)
+        self.assertTrue(large_asks.wait(60))
+        later = queue('later', 0.3, threading.Event())
+        self.assertFalse(board.take_turn())
+        events.append('the small one ends')
+        small.unlink()
+        large.join(60)
+        later.join(60)
+        self.assertEqual(events, ['the small one ends', 'large', 'later'])
+
+    def test_an_admitted_command_keeps_its_status_and_a_dead_queue_claims_nothing(self) -> None:
+        (self.folder / f'{subprocess.getoutput("echo $$")}.1.claim').write_text('{"alone": true}')
+        done = subprocess.run([ROOT / 'tests/end_to_end/admit.py', '1', 'sh', '-c', 'echo "said$TEST_QUEUE"; exit 3'], capture_output=True,
+                              text=True, timeout=60, env={**os.environ, 'TEST_QUEUE': str(self.folder)})
+        self.assertEqual((done.returncode, done.stdout), (3, 'said\n'))
 
     def test_more_than_the_least_number_run_only_while_there_is_room(self) -> None:
         def meet(has_room: bool, seconds: int) -> bool:
@@ -153,7 +183,7 @@ class Queue(WithFolder):
                 with contextlib.suppress(threading.BrokenBarrierError):
                     both.wait()
                 return pool.Outcome('', 1, 0)
-            list(pool.run([pool.Test('a', run), pool.Test('b', run)], pool.Limits(1, 2, 2 * pool.GIB), lambda: has_room))
+            list(pool.run([pool.Test('a', run), pool.Test('b', run)], pool.Limits(1, 2, 2 << 30), lambda: has_room, pool.Board(self.folder)))
             return not both.broken
         self.assertEqual((meet(True, 60), meet(False, 1)), (True, False))
 

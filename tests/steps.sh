@@ -66,8 +66,10 @@ finish() {
 
 # The following go before the command of a step. In the background, a command would ignore Ctrl-C without them.
 
+interruptible() { env --default-signal=INT,QUIT "$@"; }
+
 # Gives way to tests.
-low_priority() { env --default-signal=INT,QUIT nice -n 19 ionice -t -c 2 -n 7 "$@"; }
+low_priority() { interruptible nice -n 19 ionice -t -c 2 -n 7 "$@"; }
 
 # Also gives way to commands of low priority.
 lowest_priority() { low_priority chrt --idle 0 "$@"; }
@@ -75,7 +77,7 @@ lowest_priority() { low_priority chrt --idle 0 "$@"; }
 # For a command whose agents have the default configuration: keeps it away from the host's Consul and container engines.
 secluded() {
   nowhere=unix://$results/nothing.sock
-  env --default-signal=INT,QUIT CONSUL_HTTP_ADDR="$nowhere" DOCKER_HOST="$nowhere" CONTAINER_HOST="$nowhere" "$@"
+  interruptible CONSUL_HTTP_ADDR="$nowhere" DOCKER_HOST="$nowhere" CONTAINER_HOST="$nowhere" "$@"
 }
 
 # Waits for all steps. Prints their times, the failures again and the totals; fails if a step did.

@@ -126,14 +126,16 @@ SURFACE := tests/surface/api.py tests/surface/commands.py
 MAIN_SCENARIOS := compose-data five-hosts volume-move volume-backups
 
 # $(call queue,integration program,scenarios or nothing for all,other programs)
-queue = 'tests/end_to_end/main.py --cases $(1) --scenarios $(2) --programs $(strip $(3))'
+queue = 'tests/end_to_end/main.py --costs $(OUT)/costs.txt --cases $(1) \
+  --scenarios $(2) --programs $(strip $(3))'
 
 TEST_PROGRAMS := $(UNIT_TESTS) $(OUT)/transcripts
+COMPUTING := $(OUT)/test-core $(OUT)/test-store $(OUT)/transcripts
 test-programs: program $(TEST_PROGRAMS) $(call integration_name,jobs) $(OUT)/sim
 ifeq ($(FEATURE),)
 test: test-programs | $(filter demo,$(MAKECMDGOALS))
-	@$(WITH_PROGRAM) tests/run.sh $(OUT)/test-core $(call seeds,3,4,10,3) --beside \
-	  $(filter-out $(OUT)/test-core,$(TEST_PROGRAMS)) \
+	@$(WITH_PROGRAM) tests/run.sh $(COMPUTING) $(call seeds,3,4,10,3) --beside \
+	  $(filter-out $(COMPUTING),$(TEST_PROGRAMS)) \
 	  $(call queue,$(call integration_name,jobs),$(MAIN_SCENARIOS),$(SURFACE)) \
 	  tests/selftest.py
 endif

@@ -7,7 +7,7 @@ TABLE = pathlib.Path(__file__).with_name('costs.txt')
 MIB = 1 << 20
 HEADER = """# SPDX-License-Identifier: MPL-2.0
 # Seconds, processor seconds and MiB at the peak of each end-to-end test. To refresh them, run `make test-all`, and copy
-# build/costs.txt over this file. costs.py has the figures for tests that are not listed.
+# build/release/costs.txt over this file. costs.py has the figures for tests that are not listed.
 """
 
 

@@ -26,7 +26,7 @@ def print_costs(measured: dict[str, costs.Cost], elapsed: float) -> None:
         print(f'{cost.seconds:6.0f} s {cost.processor_seconds:5.0f} s {cost.memory // costs.MIB:5} MiB  {name}')
 
 
-def run_all(found: list[sources.Source], limits: pool.Limits, seeds: range | None, table_of_run: pathlib.Path) -> int:
+def run_all(found: list[sources.Source], limits: pool.Limits, board: pool.Board, seeds: range | None, table_of_run: pathlib.Path) -> int:
     table, parents, began = costs.read(), groups.own_folders(), time.monotonic()
     tests, launchers = [], {}
     for source in sorted(found, key=lambda source: -costs.expected(table, source.name).seconds):
@@ -34,12 +34,12 @@ def run_all(found: list[sources.Source], limits: pool.Limits, seeds: range | Non
         for seed in seeds or [None]:
             name = source.name if seed is None else f'{source.name}, with the pauses of seed {seed}'
             launchers[name] = groups.Launcher(parents) if seed is None else stress.Pausing(parents, seed)
-            tests.append(pool.Test(name, functools.partial(source.run, launchers[name].call), source.resource, cost.memory,
-                                   cost.processors, source.alone))
+            tests.append(pool.Test(name, functools.partial(source.run, launchers[name].call),
+                                   pool.Claim(source.resource, cost.memory, cost.processors, source.alone)))
     measured, passed, failed = {}, 0, 0
-    for test, outcome, seconds in pool.run(tests, limits, pool.Load().has_room):
+    for test, outcome, seconds in pool.run(tests, limits, pool.Load().has_room, board):
         print(f'-- {time.strftime("%T")} {test.name} ({seconds:.0f} s)\n{outcome.output}', end='', flush=True)
-        use = launchers[test.name].use or groups.Use(test.processors * seconds, test.memory)
+        use = launchers[test.name].use or groups.Use(test.claim.processors * seconds, test.claim.memory)
         measured[test.name] = costs.Cost(seconds, use.processor_seconds, use.memory)
         passed += outcome.passed
         failed += outcome.failed
@@ -75,7 +75,10 @@ def main() -> int:
         tests += sources.cases(options.cases, os.environ.get('NAME', ''))
     if not tests:
         parser.error('no tests are named')
-    return run_all(tests, pool.limits(options.jobs), options.stress, options.costs)
+    with pool.shared_board() as board:
+        (shared := board.folder / 'shared').mkdir(exist_ok=True)
+        os.environ['TEST_SHARED'] = str(shared)  # tests/scenarios/harness/made.py
+        return run_all(tests, pool.limits(options.jobs), board, options.stress, options.costs)
 
 
 if __name__ == '__main__':

@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: MPL-2.0
 """Runs tests side by side, as many as fit by their measured costs."""
 import concurrent.futures
+import contextlib
 import dataclasses
 import os
 import pathlib
+import tempfile
 import time
 from collections.abc import Callable, Iterator
+
+from board import VARIABLE, Board, Claim
 
 # The tests mostly wait, so many fit. Their costs are means, and may be from a faster machine: so a test beyond the first
 # for each processor also starts only while the processors have room.
@@ -14,7 +18,6 @@ PROCESSOR_SHARE = 0.8
 BUSY_SHARE_MAX = 0.75
 SAMPLE_SECONDS = 0.25
 MEMORY_SHARE = 0.8  # the rest is for the system, and for the work beside the tests
-GIB = 1 << 30
 
 
 @dataclasses.dataclass
@@ -28,10 +31,7 @@ class Outcome:
 class Test:
     name: str
     run: Callable[[], Outcome]
-    resource: str = ''  # tests that name the same one take turns
-    memory: int = GIB  # bytes at its peak
-    processors: float = 0  # its mean use
-    alone: bool = False  # runs at the end, with no other beside it
+    claim: Claim = Claim()
 
 
 @dataclasses.dataclass
@@ -78,33 +78,51 @@ def timed(test: Test) -> tuple[Test, Outcome, float]:
     return test, outcome, time.monotonic() - began
 
 
-def run(tests: list[Test], allowed: Limits, has_room: Callable[[], bool]) -> Iterator[tuple[Test, Outcome, float]]:
-    """Starts the first test that fits, again and again. Yields each when it has ended, with its seconds."""
-    waiting = sorted(tests, key=lambda test: test.alone)
-    running: dict[concurrent.futures.Future[tuple[Test, Outcome, float]], Test] = {}
+@contextlib.contextmanager
+def shared_board() -> Iterator[Board]:
+    """The tests do not inherit the variable: one that has a queue of its own would wait for itself."""
+    with tempfile.TemporaryDirectory() as own:
+        yield Board(pathlib.Path(os.environ.pop(VARIABLE, '') or own))
 
-    def fits(test: Test) -> bool:
-        if any(test.alone or one.alone for one in running.values()):
-            return False
-        if test.resource and any(one.resource == test.resource for one in running.values()):
-            return False
-        if len(running) >= allowed.least and test.processors + sum(one.processors for one in running.values()) > allowed.processors:
-            return False
-        return not running or test.memory + sum(one.memory for one in running.values()) <= allowed.memory
+
+def fits(claim: Claim, others: list[Claim], allowed: Limits) -> bool:
+    if not others:
+        return True
+    if claim.alone or any(one.alone for one in others) or len(others) >= allowed.most:
+        return False
+    if len(others) >= allowed.least and claim.processors + sum(one.processors for one in others) > allowed.processors:
+        return False
+    return claim.memory + sum(one.memory for one in others) <= allowed.memory
+
+
+def run(tests: list[Test], allowed: Limits, has_room: Callable[[], bool], board: Board) -> Iterator[tuple[Test, Outcome, float]]:
+    """Starts the first test that fits, again and again. Yields each when it has ended, with its seconds."""
+    waiting = sorted(tests, key=lambda test: test.claim.alone)
+    running: dict[concurrent.futures.Future[tuple[Test, Outcome, float]], pathlib.Path] = {}
 
     def start_next() -> bool:
-        test = next(filter(fits, waiting), None)
+        """Keeps the turn while its tests only lack room. Otherwise the small tests of others would keep a large one out."""
+        if not board.take_turn():
+            return False
+        others = board.claims()
+        taken = {one.resource for one in others} - {''}
+        ready = [test for test in waiting if test.claim.resource not in taken]
+        may_add = len(others) < allowed.least or has_room()
+        test = next((test for test in ready if may_add and fits(test.claim, others, allowed)), None)
         if test:
             waiting.remove(test)
-            running[threads.submit(timed, test)] = test
-        return test is not None
+            claim = board.add(test.claim)
+            running[threads.submit(timed, test)] = claim
+        if test or not ready:
+            board.end_turn()
+        return test is not None and len(others) + 1 < allowed.least
 
     with concurrent.futures.ThreadPoolExecutor(allowed.most) as threads:
         while waiting or running:
-            while len(running) < allowed.least and start_next():
+            while waiting and start_next():
                 pass
-            if has_room() and len(running) < allowed.most:
-                start_next()
+            if not running:
+                time.sleep(SAMPLE_SECONDS)
             for ended in concurrent.futures.wait(running, SAMPLE_SECONDS, concurrent.futures.FIRST_COMPLETED).done:
-                del running[ended]
+                running.pop(ended).unlink()
                 yield ended.result()

@@ -22,7 +22,7 @@ Call = Callable[..., int]  # as subprocess.call()
 class Source:
     name: str
     run: Callable[[Call], Outcome]
-    resource: str = ''  # these two as in pool.Test
+    resource: str = ''  # these two as in board.Claim
     alone: bool = False
 
 
@@ -67,7 +67,7 @@ def scenarios(names: list[str]) -> list[Source]:
     """A name that ends with a slash is a folder. Without names, all. Installs their programs."""
     sys.path.insert(0, str(SCENARIOS))
     runner, listing = importlib.import_module('harness.runner'), importlib.import_module('run')
-    by_name = {one.name: one for one in listing.SCENARIOS}
+    by_name = {one.name: one for one in listing.scenarios_in('features/', 'kernel/')}
     chosen = []
     for name in names or ['features/', 'kernel/']:
         if not name.endswith('/') and name not in by_name:
