@@ -5,6 +5,7 @@ import ctypes
 import dataclasses
 import http.client
 import json
+import re
 import socket
 import ssl
 import threading
@@ -17,6 +18,11 @@ from harness import host
 
 CONNECT_SECONDS, ANSWER_SECONDS = 3, 120
 WAIT_SECONDS_MAX = 30  # of one blocking query
+# A condition may also depend on an earlier read, or on a part of the answer that has no index.
+LOOK_AGAIN_SECONDS, POLL_SECONDS = 1, 0.1
+# On a busy machine there can be an election at any time.
+ELECTION = re.compile('leader|peer closed the connection', re.I)
+awaiting = threading.local()  # `reads`: those of the condition that await_state() is looking at
 
 
 class ApiError(Exception):
@@ -76,6 +82,10 @@ def exchange(connection: http.client.HTTPConnection, path: str, token: str) -> A
     return Answer(answer.status, body, int(answer.getheader('X-Nomad-Index') or 0))
 
 
+def blocking(path: str, index: int, seconds: float) -> str:
+    return f'{path}{"&" if "?" in path else "?"}index={index}&wait={seconds:.3f}s'
+
+
 class Client:
     """A base class: `target` is asked before each request, since tests change addresses and tokens."""
 
@@ -103,11 +113,18 @@ class Client:
         raise ApiError(f'{path}: {failure!r}')
 
     def get(self, path: str) -> Any:
-        """None after any error. For a condition that has to outlast a restart or an election."""
+        """None after any error. But in a condition of await_state(), most errors end the wait."""
+        reads = getattr(awaiting, 'reads', None)
         try:
             answer = self.request(path)
         except ApiError:
-            return None
+            if reads is None:
+                return None
+            raise
+        if reads is not None:
+            if answer.status not in (200, 404) and not (answer.status >= 500 and ELECTION.search(str(answer.body))):
+                raise ApiError(f'{path}: {answer.status} {answer.body}')
+            reads.append((self, path, answer))
         return answer.body if answer.status == 200 else None
 
     def watch(self, what: str, path: str, condition: Callable[[Any], Any], seconds: int = 90) -> Any:
@@ -115,7 +132,7 @@ class Client:
         deadline, index = time.monotonic() + seconds * host.PATIENCE, 0
         while True:
             wait = max(0.001, min(WAIT_SECONDS_MAX, deadline - time.monotonic()))
-            answer = self.request(f'{path}{"&" if "?" in path else "?"}index={index}&wait={wait:.3f}s')
+            answer = self.request(blocking(path, index, wait))
             if answer.status != 200:
                 raise ApiError(f'while waiting until {what}: {path}: {answer.status} {answer.body}')
             if result := condition(answer.body):
@@ -128,3 +145,27 @@ class Client:
         """Waits until nothing is left to do for the job, or in the cluster."""
         path = f'/v1/job/{job}/settle?namespace={namespace}' if job else '/v1/settle'
         self.watch(f'{job or "the cluster"} has settled', path, lambda found: found['Settled'], seconds)
+
+
+def await_state(what: str, condition: Callable[[], Any], seconds: int = 90) -> Any:
+    """Waits until a condition that reads the API with `get` returns something. It blocks on the index of the last read.
+    An agent that refuses or does not answer ends the wait."""
+    deadline, outer = time.monotonic() + seconds * host.PATIENCE, getattr(awaiting, 'reads', None)
+    while True:
+        reads: list[tuple[Client, str, Answer]] = []
+        awaiting.reads = reads
+        try:
+            if result := condition():
+                return result
+        except ApiError as error:
+            raise ApiError(f'while waiting until {what}: {error}') from error
+        finally:
+            awaiting.reads = outer
+            if outer is not None:
+                outer += reads
+        assert reads, f'the condition that {what} reads nothing'
+        client, path, answer = reads[-1]
+        if time.monotonic() > deadline:
+            raise TimeoutError(f'waited {seconds} s until {what}; {path} is {str(answer.body)[:2000]}')
+        if answer.status != 200 or not answer.index or client.request(blocking(path, answer.index, LOOK_AGAIN_SECONDS)).index <= answer.index:
+            time.sleep(POLL_SECONDS)

@@ -9,6 +9,7 @@ from typing import Any
 
 from harness import host, programs
 from harness.agent import Agent
+from harness.client import await_state
 
 MEMBER = """
 name      = "{name}"
@@ -117,7 +118,7 @@ class Fleet:
         addresses = json.dumps([f'{host.ADDRESS}:{5001 + 10 * i}' for i in range(servers)])
         self.clients = [Member(f'c{i}', 6000 + 10 * i, acl + CLIENT.format(
             servers=addresses, docker=host.DOCKER, first=20000 + 1000 * i, last=20999 + 1000 * i, no_docker=',docker' if i else ''), token) for i in range(clients)]
-        host.until('all nodes are ready', lambda: [node['Status'] for node in self.api.get('/v1/nodes') or []] == ['ready'] * clients)
+        await_state('all nodes are ready', lambda: [node['Status'] for node in self.api.get('/v1/nodes') or []] == ['ready'] * clients)
 
     def leader(self) -> Member | None:
         return next((one for one in self.servers if (one.get('/v1/agent/self') or {}).get('stats', {}).get('nomad', {}).get('leader') == 'true'), None)

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MPL-2.0
 """The machine of a scenario: its network, its files and its processes. All end with the namespaces."""
 import contextlib
+import hashlib
 import json
 import os
 import pathlib
+import platform
 import re
 import shutil
 import socket
@@ -16,7 +18,7 @@ from collections.abc import Callable
 from http.client import HTTPException
 from typing import Any
 
-from harness import programs
+from harness import made, programs
 
 ADDRESS = '10.9.0.2'
 WORK = pathlib.Path('/run/work')
@@ -24,6 +26,7 @@ PATIENCE = int(os.environ.get('PATIENCE', '1'))  # multiplies time limits, for a
 DOCKER = 'unix:///run/engine.sock'
 CONSUL = 'http://127.0.0.1:8500/v1'
 IMAGE = 'tools:1'
+ARCHITECTURE = {'x86_64': 'amd64', 'aarch64': 'arm64'}[platform.machine()]
 # A folder with dockerd 25 or later and its containerd. Docker then keeps its images in containerd, as Docker 29 does by default.
 NEW_ENGINE = os.environ.get('NEW_ENGINE')
 
@@ -84,6 +87,7 @@ def print_processes() -> None:
 
 
 def until(what: str, attempt: Callable[[], Any], seconds: int = 90) -> Any:
+    """Polls. For other programs and for files, and for an agent that is away. Otherwise see client.await_state()."""
     seconds *= PATIENCE
     deadline = time.monotonic() + seconds
     while not (result := attempt()):
@@ -119,6 +123,17 @@ def image_archive() -> pathlib.Path:
     return WORK / 'image.tar'
 
 
+def saved_tools() -> bytes:
+    """Three images of one layer, as `docker save` writes them. HashiCorp Nomad holds a group's network with the last one."""
+    configs = {IMAGE: {}, 'own-user:1': {'User': '472'}, 'pause:1': {'Cmd': ['sleep', '1000']}}
+    layers = ['sha256:' + hashlib.sha256(image_archive().read_bytes()).hexdigest()]
+    for number, config in enumerate(configs.values()):
+        write(f'{number}.json', json.dumps({'os': 'linux', 'architecture': ARCHITECTURE, 'created': '2026-01-01T00:00:00Z', 'config': config,
+                                            'history': [{'created': '2026-01-01T00:00:00Z'}], 'rootfs': {'type': 'layers', 'diff_ids': layers}}))
+    write('manifest.json', json.dumps([{'Config': f'{number}.json', 'RepoTags': [name], 'Layers': ['image.tar']} for number, name in enumerate(configs)]))
+    return subprocess.check_output(['tar', '-C', WORK, '-c', '--remove-files', 'manifest.json', 'image.tar', '0.json', '1.json', '2.json'])
+
+
 def allow_plain_registry(address: str) -> None:
     """Only Docker's older store falls back to HTTP by itself."""
     if NEW_ENGINE:
@@ -140,11 +155,8 @@ def start_dockerd(*options: str) -> subprocess.Popen[bytes]:
 
 def start_docker(*options: str) -> subprocess.Popen[bytes]:
     """With images of the tools."""
-    engine, docker = start_dockerd(*options), f'docker -H {DOCKER}'
-    archive = image_archive()
-    # HashiCorp Nomad holds a group's network with the last one.
-    shell(f"""{docker} import {archive} {IMAGE}; {docker} import -c 'USER 472' {archive} own-user:1
-        {docker} import -c 'CMD ["sleep", "1000"]' {archive} pause:1""")
+    engine = start_dockerd(*options)
+    subprocess.run(['docker', '-H', DOCKER, 'load', '-q'], input=made.once('tools', saved_tools), check=True, stdout=subprocess.DEVNULL)
     return engine
 
 

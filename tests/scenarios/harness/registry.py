@@ -7,7 +7,6 @@ import io
 import json
 import os
 import pathlib
-import platform
 import re
 import tarfile
 import threading
@@ -16,10 +15,10 @@ import urllib.request
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from harness import host, programs
+from harness import host, made, programs
 
 ADDRESS = '127.0.0.1:5555'
-ARCHITECTURE = {'x86_64': 'amd64', 'aarch64': 'arm64'}[platform.machine()]
+ARCHITECTURE = host.ARCHITECTURE
 OCI = 'application/vnd.oci.image'
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 Entry = tuple[tarfile.TarInfo, bytes]
@@ -53,6 +52,10 @@ def with_parents(entries: list[Entry]) -> bytes:
 
 
 def base() -> bytes:
+    return made.once('base', make_base)
+
+
+def make_base() -> bytes:
     names = [name for name in host.shell('/bin/busybox --list').split() if name != 'busybox']
     return with_parents([entry('bin/busybox', pathlib.Path('/bin/busybox').read_bytes()), entry('tmp/', mode=0o1777),
                   *(entry(f'bin/{name}', type=tarfile.SYMTYPE, linkname='busybox') for name in names),
@@ -62,10 +65,20 @@ def base() -> bytes:
 
 def installed(*paths: str) -> list[bytes]:
     """Two layers: the libraries of these programs and folders, and they themselves."""
-    files = [file for path in map(pathlib.Path, paths) for file in ([path] if path.is_file() else path.rglob('*'))
-             if file.is_file() and not re.search('bitcode|llvm|/man/', str(file))]
-    libraries = list(map(pathlib.Path, programs.libraries(*(file for file in files if os.access(file, os.X_OK)))))
-    return [with_parents([entry(str(file)[1:], file.read_bytes()) for file in group]) for group in (libraries, files)]
+    def files() -> list[pathlib.Path]:
+        return [file for path in map(pathlib.Path, paths) for file in ([path] if path.is_file() else path.rglob('*'))
+                if file.is_file() and not re.search('bitcode|llvm|/man/', str(file))]
+
+    def libraries() -> list[pathlib.Path]:
+        return list(map(pathlib.Path, programs.libraries(*(file for file in files() if os.access(file, os.X_OK)))))
+
+    def layer_of(find: Callable[[], list[pathlib.Path]]) -> bytes:
+        return made.once(f'{find.__name__} of {paths}', lambda: with_parents([entry(str(file)[1:], file.read_bytes()) for file in find()]))
+    return [layer_of(libraries), layer_of(files)]
+
+
+def compressed(data: bytes) -> bytes:
+    return made.once(f'gzip of {digest(data)}', lambda: gzip.compress(data, 1, mtime=0))
 
 
 def start() -> None:
@@ -88,12 +101,12 @@ def put_manifest(name: str, tag: str, kind: str, **members: Any) -> dict[str, An
     return {'mediaType': kind, 'digest': digest(data), 'size': len(data)}
 
 
-def push(name: str, layers: list[bytes], *, architecture: str = ARCHITECTURE, pack: Callable[[bytes], bytes] | None = None,
+def push(name: str, layers: list[bytes], *, architecture: str = ARCHITECTURE, pack: Callable[[bytes], bytes] = compressed,
          history: bool = False, **config: Any) -> str:
     """The tag 1 is an index, and the tag `plain` the image's own manifest. buildah builds only on an image with a history."""
     text = json.dumps({'os': 'linux', 'architecture': architecture, 'config': config, **({'history': [{'created': '2026-01-01T00:00:00Z'}] * len(layers)} if history else {}),
                        'rootfs': {'type': 'layers', 'diff_ids': [digest(one) for one in layers]}})
-    blobs = [put_blob(name, f'{OCI}.layer.v1.tar+gzip', pack(one) if pack else gzip.compress(one, 1, mtime=0)) for one in layers]
+    blobs = [put_blob(name, f'{OCI}.layer.v1.tar+gzip', pack(one)) for one in layers]
     image = put_manifest(name, 'plain', f'{OCI}.manifest.v1+json', layers=blobs,
                          config=put_blob(name, f'{OCI}.config.v1+json', text.encode()))
     put_manifest(name, '1', f'{OCI}.index.v1+json', manifests=[{**image, 'platform': {'os': 'linux', 'architecture': architecture}}])

@@ -22,6 +22,8 @@ NAMESPACES = ['unshare', '--net', '--mount', '--pid', '--fork', '--kill-child', 
 # Scenarios mostly wait. Their files are in memory.
 JOBS_PER_PROCESSOR = 3
 BYTES_PER_JOB = 2 << 30
+# Tells the process of one scenario which module to load: all of them take half a second.
+MODULE_VARIABLE = 'SCENARIO_MODULE'
 FAILED = programs.ROOT / 'build/failed'
 SANITIZER_REPORTS = pathlib.Path('/dev/shm/sanitizer-reports')  # tests/sanitizer_reports.cpp
 
@@ -90,7 +92,7 @@ def run_apart(scenario: Scenario, script: str, call: Callable[..., int] = subpro
     with tempfile.TemporaryFile('w+', errors='replace') as output:
         try:
             code = call([*NAMESPACES, sys.executable, '-uB', script, '--inside', name], stdin=subprocess.DEVNULL,
-                                   stdout=output, stderr=output, timeout=seconds_max)
+                        stdout=output, stderr=output, timeout=seconds_max, env={**os.environ, MODULE_VARIABLE: scenario.module})
         except subprocess.TimeoutExpired:
             code = None
         output.seek(0)

@@ -27,3 +27,4 @@ class Scenario:
     seconds_max: int = 900
     aborts_in: str = ''  # the function in which it makes an agent abort
     alone: bool = False  # it allows each request only a second or two, so the queue runs nothing beside it
+    module: str = ''  # that lists it; set by run.py

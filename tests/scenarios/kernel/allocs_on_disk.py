@@ -5,6 +5,7 @@ from typing import Any
 
 from harness import fleet, host
 from harness.agent import Agent
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 
 PORT = 'network {\nport "http" {}\n}\n'
@@ -35,7 +36,7 @@ def allocs_on_disk(results: Results) -> None:
     with Agent(False) as agent:
         for text in (DONE, FAILS, RUNS):
             fleet.submit(agent, text)
-        host.until('the jobs have settled', lambda: settled(agent, 'done', 3, 'complete') and settled(agent, 'runs', 1, 'running')
+        await_state('the jobs have settled', lambda: settled(agent, 'done', 3, 'complete') and settled(agent, 'runs', 1, 'running')
                    and settled(agent, 'fails', 1, 'failed') and agent.allocations('fails')[0]['FollowupEvalID'])
         before = {job: (whole(agent, job), listed(agent, job)) for job in ('done', 'fails', 'runs')}
         results.check(all(one['Metrics']['ScoreMetaData'] and one['TaskStates']['t']['Events'] for one in before['done'][0]),
@@ -55,7 +56,7 @@ def allocs_on_disk(results: Results) -> None:
             found = agent.ask('/v1/search/fuzzy', {'Text': text, 'Context': 'allocs'})[1]['Matches']
             results.equal(f'the allocations with {text} in their names', len(found.get('allocs') or []), count)
         agent.ask('/v1/job/runs', method='DELETE')
-        host.until('the service has ended', lambda: settled(agent, 'runs', 1, 'complete'))
+        await_state('the service has ended', lambda: settled(agent, 'runs', 1, 'complete'))
         was, now = before['runs'][0][0], whole(agent, 'runs')[0]
         for member in ('Metrics', 'AllocatedResources'):
             results.equal(f'{member} of a stopped allocation', now[member], was[member])
@@ -66,7 +67,7 @@ def allocs_on_disk(results: Results) -> None:
 def lost_row(results: Results) -> None:
     with Agent(False) as agent:
         fleet.submit(agent, RUNS)
-        host.until('the job runs', lambda: settled(agent, 'runs', 1, 'running'))
+        await_state('the job runs', lambda: settled(agent, 'runs', 1, 'running'))
         before = whole(agent, 'runs')
         host.until('the database has the allocation', lambda: agent.command(
             'operator', 'sql', "SELECT 'n=' || count(*) FROM alloc WHERE client_status = 'running'")[1].count('n=1'))
@@ -80,7 +81,7 @@ def lost_row(results: Results) -> None:
         agent.process.wait(60)
         results.check(path.with_suffix('.db.damaged').exists(), 'the damaged database is not set aside')
         agent.start()
-        host.until('the state is rebuilt', lambda: settled(agent, 'runs', 1, 'running'))
+        await_state('the state is rebuilt', lambda: settled(agent, 'runs', 1, 'running'))
         results.equal('the scores after the rebuild', whole(agent, 'runs')[0]['Metrics'], before[0]['Metrics'])
 
 
@@ -89,7 +90,7 @@ def lost_ended_row(results: Results) -> None:
     cluster = fleet.Fleet(1, 1)
     server = cluster.api
     fleet.submit(server, DONE)
-    host.until('the job is done', lambda: settled(server, 'done', 3, 'complete'))
+    await_state('the job is done', lambda: settled(server, 'done', 3, 'complete'))
     cluster.clients[0].stop()
     before = whole(server, 'done')
     host.until('the database has the allocations', lambda: server.command(

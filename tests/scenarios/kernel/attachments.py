@@ -6,6 +6,7 @@ from typing import Any
 
 from features.volumes.volumes import succeeds
 from harness import fleet, host
+from harness.client import await_state
 from harness.fleet import Fleet, Member
 from harness.scenario import Results, Scenario
 from kernel import containers
@@ -68,7 +69,7 @@ def versions(results: Results) -> None:
     first = write_project('fir$t-pass"word', 'one')
     fleet.submit(api, shop())
     shows(api, first)
-    plain = host.until('the other group runs', lambda: alloc_of(api, 'plain'))['ID']
+    plain = await_state('the other group runs', lambda: alloc_of(api, 'plain'))['ID']
     results.equal('the plan of the same files', api.command('job', 'plan', 'job.nomad')[0], 0)
     fleet.submit(api, shop())
     results.equal('the version after the same files', api.get('/v1/job/shop')['Version'], 0)

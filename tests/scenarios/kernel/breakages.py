@@ -7,6 +7,7 @@ from typing import Any
 
 from harness import host
 from harness.agent import SMALL_ROOT, Agent
+from harness.client import await_state
 from harness.fleet import Receiver, health, job, site, submit
 from harness.scenario import Results, Scenario
 
@@ -104,7 +105,7 @@ def examine(results: Results, agent: Agent, hooks: Receiver, one: Breakage) -> N
     def listed() -> tuple[str, str]:
         return next((row['Health'], row['Reason']) for row in agent.get('/v1/jobs/health') if row['JobID'] == one.name)
     try:
-        host.until('it is seen', lambda: (row := listed())[0] == one.health and one.reason in row[1] and one.name in hooks.alerts(), 60)
+        await_state('it is seen', lambda: (row := listed())[0] == one.health and one.reason in row[1] and one.name in hooks.alerts(), 60)
     except TimeoutError:
         return results.check(False, f'{one.name} is listed as {listed()}, and the webhook has {hooks.alerts().get(one.name)}')
     answers = {'job status': (agent.command('job', 'status', one.name)[1], [one.health, one.reason]),
@@ -124,7 +125,7 @@ def breakages(results: Results) -> None:
         host.http(host.CONSUL + '/kv/shop/mode', b'good')
         agent.ask('/v1/var/nomad/jobs/password', {'Items': {'word': 'good'}})
         submit(agent, site('upstream'))
-        host.until('the upstream is registered', lambda: agent.get('/v1/service/upstream'))
+        await_state('the upstream is registered', lambda: agent.get('/v1/service/upstream'))
         changes, placements, tasks = of_changes(agent), of_placement(), of_tasks()
         staged = changes + placements + tasks
         for one in changes:
@@ -135,7 +136,7 @@ def breakages(results: Results) -> None:
                 if wave is not changes:
                     submit(agent, one.job)
                 if one.then:
-                    host.until(f'{one.name} is healthy', lambda name=one.name: health(agent, name) == 'healthy')  # type: ignore[misc]
+                    await_state(f'{one.name} is healthy', lambda name=one.name: health(agent, name) == 'healthy')  # type: ignore[misc]
                     one.then()
             for one in wave:
                 examine(results, agent, hooks, one)

@@ -10,6 +10,7 @@ import statistics
 import time
 
 from harness import host
+from harness.client import await_state
 from harness.fleet import Fleet, Member, health, job, running, site, submit
 from harness.scenario import Results, Scenario
 
@@ -54,7 +55,7 @@ def job_logs(results: Results) -> None:
     follower.kill()
     results.equal('what was followed', (host.WORK / 'followed.log').read_text().count('hello'), 3)
     api.command('job', 'stop', 'talk')
-    host.until('all have ended', lambda: not running(api, 'talk'))
+    await_state('all have ended', lambda: not running(api, 'talk'))
     results.equal('the lines of instances that have ended', len(printed('-grep=hello')), 3)
     os.kill(fleet.clients[1].process.pid, signal.SIGSTOP)
     code, said = api.command('job', 'logs', '-grep=hello', 'talk')
@@ -80,7 +81,7 @@ def batches(results: Results) -> None:
 
 def await_stops(api: Member, name: str) -> None:
     """A deployment does not wait for the end of the instances that it replaces."""
-    host.until(f'the old instances of {name} have ended', lambda: all(one['DesiredStatus'] == 'run' for one in running(api, name)))
+    await_state(f'the old instances of {name} have ended', lambda: all(one['DesiredStatus'] == 'run' for one in running(api, name)))
 
 
 def gapless(results: Results) -> None:
@@ -91,10 +92,10 @@ def gapless(results: Results) -> None:
     old = running(api, 'shop')[0]
     gate.unlink()
     api.command('node', 'drain', '-enable', '-yes', '-detach', old['NodeID'])
-    host.until('both run', lambda: len(running(api, 'shop')) == 2)
+    await_state('both run', lambda: len(running(api, 'shop')) == 2)
     results.equal('the instances that pass', [one['AllocID'] for one in api.get('/v1/service/shop?passing=true')], [old['ID']])
     gate.touch()
-    host.until('the old one has ended', lambda: len(running(api, 'shop')) == 1)
+    await_state('the old one has ended', lambda: len(running(api, 'shop')) == 1)
     results.check(running(api, 'shop')[0]['DeploymentStatus']['Healthy'], 'it has ended before its replacement was healthy')
 
     host.shell(f'mkdir {host.WORK}/files; cd {host.WORK}/files; echo one >one; echo two >two')
@@ -117,7 +118,7 @@ def gapless(results: Results) -> None:
     submit(api, careful('one'), '-verbose=false')
     submit(api, careful('two'))
     host.until('the canary is promoted', lambda: api.command('job', 'promote', '-detach', 'careful')[0] == 0)
-    host.until('it is deployed', lambda: health(api, 'careful') == 'healthy')
+    await_state('it is deployed', lambda: health(api, 'careful') == 'healthy')
     results.equal('job revert -now', api.command('job', 'revert', '-now', 'careful', '0')[0], 0)
     await_stops(api, 'careful')
     results.equal('what runs then', [one['JobVersion'] for one in running(api, 'careful')], [2])

@@ -3,6 +3,7 @@
 import os
 
 from harness import host, registry
+from harness.client import await_state
 from harness.fleet import Member, running, submit
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, container, node
@@ -42,11 +43,11 @@ def healthchecks(results: Results, api: Member) -> None:
               'without': registry.push('without', [registry.base()])}
     for name, image in images.items():
         submit(api, container(name, IDLE, 'network_mode = "none"', image, task=FROM_IMAGE))
-    host.until('the command passes', lambda: result_of(api, 'direct') == ('success', 'fine\n'))
-    host.until('exit code 1 is a failure', lambda: result_of(api, 'shell')[0] == 'failure')
+    await_state('the command passes', lambda: result_of(api, 'direct') == ('success', 'fine\n'))
+    await_state('exit code 1 is a failure', lambda: result_of(api, 'shell')[0] == 'failure')
     api.command('alloc', 'exec', '-i=false', '-job', 'shell', 'touch', '/local/ready')
-    host.until('the script passes', lambda: result_of(api, 'shell')[0] == 'success')
-    host.until('an image without a check fails', lambda: result_of(api, 'without')[0] == 'failure')
+    await_state('the script passes', lambda: result_of(api, 'shell')[0] == 'success')
+    await_state('an image without a check fails', lambda: result_of(api, 'without')[0] == 'failure')
     results.check('has no HEALTHCHECK' in result_of(api, 'without')[1], f'the check says: {result_of(api, "without")}')
 
 

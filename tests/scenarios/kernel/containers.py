@@ -16,6 +16,7 @@ import termios
 from typing import Any
 
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Member, health, job, running, submit
 from harness.registry import entry, layer
 from harness.scenario import Results, Scenario
@@ -86,7 +87,7 @@ def port_of(api: Member, name: str) -> int:
 
 def stop(api: Member, name: str) -> None:
     api.ask(f'/v1/job/{name}', method='DELETE')
-    host.until(f'{name} has ended', lambda: all(one['ClientStatus'] in ('complete', 'failed') for one in api.allocations(name)))
+    await_state(f'{name} has ended', lambda: all(one['ClientStatus'] in ('complete', 'failed') for one in api.allocations(name)))
 
 
 def push_tools() -> None:
@@ -144,7 +145,7 @@ def serving(results: Results, api: Member) -> None:
     terminals(results, api, web['ID'])
     api.command('alloc', 'signal', '-s', 'HUP', web['ID'])
     host.until('the signal has arrived', lambda: 'hup' in api.logs(web, 't'))
-    host.until('it uses memory', lambda: api.get(f'/v1/client/allocation/{web["ID"]}/stats')['ResourceUsage']['MemoryStats']['Usage'] > 0)
+    await_state('it uses memory', lambda: api.get(f'/v1/client/allocation/{web["ID"]}/stats')['ResourceUsage']['MemoryStats']['Usage'] > 0)
     api.command('alloc', 'restart', web['ID'])
     host.until('it has restarted', lambda: [one['TaskStates']['t']['Restarts'] for one in running(api, 'web')] == [1] and host.http(url)[0] == 200)
     stop(api, 'web')
@@ -334,7 +335,7 @@ def with_engine(results: Results, crun: bool = False) -> None:
     for name in PROBES:
         api.ask(f'/v1/job/probe-{name}?purge=true', method='DELETE')
     api.ask('/v1/system/gc', method='PUT')
-    host.until('the probes are forgotten', lambda: not any(api.allocations(f'probe-{name}') for name in PROBES))
+    await_state('the probes are forgotten', lambda: not any(api.allocations(f'probe-{name}') for name in PROBES))
     for name, ours in probed(api).items():
         results.check('without a container engine' in events(api, f'probe-{name}'), f'{name} has run with the engine')
         results.check(ours == theirs[name] and len(ours) > 30,
@@ -352,7 +353,7 @@ def beside_remapped_users(results: Results) -> None:
     api = node('docker')
     results.equal('oci while the engine is unknown', oci(api), 'Healthy')
     engine = host.start_docker('--userns-remap', 'daemon')
-    host.until('oci is withdrawn', lambda: 'userns-remap' in oci(api))
+    await_state('oci is withdrawn', lambda: 'userns-remap' in oci(api))
     results.equal('the exit code of a job for oci', submit(api, container('root', 'id', driver='oci', top='type = "batch"'), '-verbose=false')[0], 2)
     api.stop()
     engine.terminate()

@@ -10,6 +10,7 @@ import tarfile
 import threading
 
 from harness import host, registry
+from harness.client import await_state
 from harness.fleet import Member, running, submit
 from harness.registry import Proxy, entry, layer, push
 from harness.scenario import Results, Scenario
@@ -107,7 +108,7 @@ def deploy(api: Member, address: str, tag: str, status: str) -> None:
         submit(api, container(name, 'trap exit TERM; sleep 1000 & wait', f'network_mode = "none"\nauth {{\nusername = "me"\npassword = "{password}"\n}}',
                               image=f'{address}/private:{image}', top='update { min_healthy_time = "100ms" }', task=task).replace('TAG', tag))
     for name, version in versions.items():
-        host.until(f'the deployment of {name} with the tag {tag} is {status}', lambda name=name, version=version: (
+        await_state(f'the deployment of {name} with the tag {tag} is {status}', lambda name=name, version=version: (
             (one := api.get(f'/v1/job/{name}/deployment')) and (one['JobVersion'], one['Status']) == (version, status)))
 
 

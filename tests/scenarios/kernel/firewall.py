@@ -5,6 +5,7 @@ import pathlib
 import subprocess
 
 from harness import host, programs
+from harness.client import await_state
 from harness.fleet import Member, health, job, running, submit
 from harness.scenario import Results, Scenario
 from kernel.containers import ONCE, events, stop
@@ -145,11 +146,11 @@ def upgrade(results: Results) -> None:
     host.shell(f'mount --bind {host.write("empty")} {hidden}')
     restart(api)
     host.until('doctor names the package', lambda: 'lacks nft (Debian package nftables)' in api.command('doctor')[1])
-    host.until('the job is not healthy', lambda: health(api, 'web') not in ('healthy', 'None'))
+    await_state('the job is not healthy', lambda: health(api, 'web') not in ('healthy', 'None'))
     results.check(published(30), 'the port of the running task is closed')
 
     host.shell(f'umount {hidden}')
-    host.until('the job is healthy', lambda: health(api, 'web') == 'healthy')
+    await_state('the job is healthy', lambda: health(api, 'web') == 'healthy')
     results.equal('the published and the unpublished port', (published(30), reaches(FIRST_TASK)), (True, False))
     host.shell('nft flush ruleset')
     host.until('the port is back', published, 15)
@@ -165,7 +166,7 @@ def last_address(results: Results) -> None:
     api = node('bridge_network_subnet = "172.26.64.0/30"')
     for version in range(5):
         submit(api, job('only', f'exec sleep 100{version}', group='network { mode = "bridge" }'))
-        host.until(f'version {version} has started', lambda version=version: any(
+        await_state(f'version {version} has started', lambda version=version: any(
             one['JobVersion'] == version and one['ClientStatus'] != 'pending' for one in api.allocations('only')))
     results.equal('the allocations', sorted(one['ClientStatus'] for one in api.allocations('only')), ['complete'] * 4 + ['running'])
 

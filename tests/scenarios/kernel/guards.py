@@ -7,6 +7,7 @@ import urllib.request
 import uuid
 
 from harness import fleet, host, programs
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 
 TOKEN = str(uuid.uuid4())
@@ -37,9 +38,9 @@ def client(number, servers, program=programs.OURS):
 def tick_everywhere(api, nodes):
     """The allocations by the names of their nodes."""
     host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': TOKEN})[0] == 200)
-    host.until('all nodes are ready', lambda: [node['Status'] for node in api.get('/v1/nodes') or []] == ['ready'] * nodes)
+    await_state('all nodes are ready', lambda: [node['Status'] for node in api.get('/v1/nodes') or []] == ['ready'] * nodes)
     fleet.submit(api, fleet.job('tick', TICKING, top='type = "system"'))
-    host.until('the job runs everywhere', lambda: len(fleet.running(api, 'tick')) == nodes)
+    await_state('the job runs everywhere', lambda: len(fleet.running(api, 'tick')) == nodes)
     return {one['NodeName']: one for one in fleet.running(api, 'tick')}
 
 
@@ -124,7 +125,7 @@ def old_leader(results: Results) -> None:
     host.until('the old server leads', lambda: old.get('/v1/status/leader'))
     new, clients = server(1, 2), [client(0, [0]), client(1, [1])]
     allocations = tick_everywhere(old, 2)
-    host.until('the new server has joined', lambda: len(new.get('/v1/job/tick/allocations') or []) == 2)
+    await_state('the new server has joined', lambda: len(new.get('/v1/job/tick/allocations') or []) == 2)
     use_nodes(results, [old, new, clients[0]], allocations)
 
 

@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.machines import SWITCH, Machine, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -142,7 +143,7 @@ def start_cluster() -> Machine:
 def stop_jobs(one: Machine) -> None:
     """The cgroups of tasks that still run would outlive the scenario's namespaces."""
     one.ok('; '.join(f'nomad job stop -detach {job["ID"]}' for job in one.get('/v1/jobs') if job['Status'] != 'dead') or 'true')
-    host.until('the tasks have ended', lambda: all(
+    await_state('the tasks have ended', lambda: all(
         allocation['ClientStatus'] in ('complete', 'failed') for allocation in one.get('/v1/allocations')))
 
 

@@ -16,6 +16,7 @@ import time
 import urllib.request
 
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Member, submit
 from harness.registry import Proxy, Relay, entry, layer, push
 from harness.scenario import Results, Scenario
@@ -55,7 +56,7 @@ def forms(results: Results, api: Member, mirror: Proxy) -> None:
     push('shared', [registry.base(), noise(1)])
     counting = Proxy()
     submit(api, container('many', 'true', image=f'{counting.address}/shared:1', top='type = "batch"', group='count = 4'))
-    host.until('all have run', lambda: [one['ClientStatus'] for one in api.allocations('many')] == ['complete'] * 4)
+    await_state('all have run', lambda: [one['ClientStatus'] for one in api.allocations('many')] == ['complete'] * 4)
     blobs = [path for path, _ in counting.asked if '/blobs/' in path]
     results.equal('blobs fetched for four tasks: the configuration and the new layer', len(blobs), 2)
 

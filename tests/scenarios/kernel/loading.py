@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from harness import host, programs
+from harness.client import await_state
 from harness.fleet import SERVER, Fleet, Member, job, running, submit
 from harness.scenario import Results, Scenario
 
@@ -75,7 +76,7 @@ def heard_since(client: Member, moment: float) -> bool:
 
 def await_heartbeat(client: Member) -> None:
     moment = time.monotonic()
-    host.until('a heartbeat is answered', lambda: heard_since(client, moment))
+    await_state('a heartbeat is answered', lambda: heard_since(client, moment))
 
 
 def register(server: Member, name: str) -> int:
@@ -99,7 +100,7 @@ def alone(results: Results) -> None:
     fleet = Fleet(1, 1)
     server, client = fleet.api, fleet.clients[0]
     submit(server, job('web'))
-    before = host.until('the task runs', lambda: running(server, 'web'))[0]['ID']
+    before = await_state('the task runs', lambda: running(server, 'web'))[0]['ID']
     end_at_rest(server, client)
     results.check('loading the state' not in log(server), 'a small state is loaded in the background')
 
@@ -131,7 +132,7 @@ def alone(results: Results) -> None:
     results.equal('the allocations', [(one['ID'], one['ClientStatus']) for one in server.allocations('web')], [(before, 'running')])
     results.check('missed its heartbeat' not in log(server), 'the node was marked down')
     server.ask('/v1/job/web', method='DELETE')
-    host.until('the task has ended', lambda: not running(server, 'web'))
+    await_state('the task has ended', lambda: not running(server, 'web'))
 
 
 def leads(server: Member) -> bool:
@@ -150,7 +151,7 @@ def one_of_three(results: Results) -> None:
     leader = host.until('one server leads', lambda: next(filter(leads, servers), None))
     slow, other = (one for one in servers if one is not leader)
     host.until('a job is registered', lambda: register(leader, 'first') == 200)
-    host.until('the follower has it', lambda: jobs(slow) == ['first'])
+    await_state('the follower has it', lambda: jobs(slow) == ['first'])
     end(slow)
     names = (f'later-{number}' for number in range(10_000))
     host.until('the log has lost its beginning', lambda: register(leader, next(names)) and log(leader).count('snapshot complete') >= 3)
@@ -167,7 +168,7 @@ def one_of_three(results: Results) -> None:
         other.start()
         host.until('the loaded server leads', lambda: register(other, 'voted') == 200)
         results.check('still loading its state: handing over' in log(slow), 'the loading server has not handed over')
-    host.until('the server has caught up', lambda: jobs(slow, '?stale') == jobs(other) != [])
+    await_state('the server has caught up', lambda: jobs(slow, '?stale') == jobs(other) != [])
     results.check({'first', 'later-0', 'appended', 'voted'} <= set(jobs(slow, '?stale')), 'jobs are missing')
     host.until('autopilot is content with it', lambda: healthy(other).get(slow.name))
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from harness import host, programs
 from harness.agent import JOBS
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -136,14 +137,14 @@ def moving(results: Results) -> None:
         results.equal(f'the exit code for starting {job}', spare.run(f'{command} -start {job}')[0], 2)
 
     spare.ok(f'{command} -namespace shop -start web -overlap')
-    host.until('the new instance is healthy', lambda: (spare.get('/v1/job/web/deployment?namespace=shop') or {}).get('Status') == 'successful')
+    await_state('the new instance is healthy', lambda: (spare.get('/v1/job/web/deployment?namespace=shop') or {}).get('Status') == 'successful')
     for words in ('job stop -detach -namespace shop web', 'job stop -detach db', f'node drain -enable -yes -detach {old("/v1/nodes")[0]["ID"]}'):
         old_command(server, words)
     host.until('the old tasks have ended', lambda: all(one['ClientStatus'] == 'complete' for one in old('/v1/allocations?namespace=*')))
     agents[worker].terminate()
     agents[worker].wait()
     worker.set_up(join_command(printed, 'client'))
-    host.until('the node is ready', lambda: [node['Status'] for node in spare.get('/v1/nodes')] == ['ready'] * 2)
+    await_state('the node is ready', lambda: [node['Status'] for node in spare.get('/v1/nodes')] == ['ready'] * 2)
     spare.ok(f'{command} -start db')
     host.until('the database answers again', lambda: sql('select 1'))
     results.equal('the rows', sql('select count(*) from rows'), '1000')
@@ -151,7 +152,7 @@ def moving(results: Results) -> None:
     visitors.join()
     results.check(len(visitors.answers) > 10 and all(visitors.answers), f'{visitors.answers.count(False)} of {len(visitors.answers)} visits failed')
     spare.ok('nomad job stop db; nomad job stop -namespace shop web')
-    host.until('the tasks have ended', lambda: all(one['ClientStatus'] == 'complete' for one in spare.get('/v1/allocations?namespace=*')))
+    await_state('the tasks have ended', lambda: all(one['ClientStatus'] == 'complete' for one in spare.get('/v1/allocations?namespace=*')))
 
 
 SCENARIOS = [Scenario('moving', ['nomad', 'postgres', 'openssl'], moving)]

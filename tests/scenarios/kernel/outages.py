@@ -6,6 +6,7 @@ import signal
 import socket
 
 from harness import host
+from harness.client import await_state
 from harness.fleet import Fleet, job, running, submit
 from harness.scenario import Results, Scenario
 from kernel import containers
@@ -85,7 +86,7 @@ def paused(results: Results) -> None:
         serve(files.accept()[0])
     host.until('the replacement runs', lives.read_text)
     first.process.send_signal(signal.SIGCONT)
-    host.until('the first allocation has ended on its node', lambda: [
+    await_state('the first allocation has ended on its node', lambda: [
         state['State'] for state in (api.allocations('slow')[0]['TaskStates'] or {}).values()] == ['dead'])
     results.equal('where the task has run', lives.read_text().split(), ['c1'])
     results.check('Task started' not in str(api.allocations('slow')[0]['TaskStates']), 'the paused agent has started the task')
@@ -133,13 +134,13 @@ def full_disk(results: Results) -> None:
     small = 'logs {\nmax_files = 1\nmax_file_size = 1\n}'
     submit(api, job('steady', 'while :; do echo line; sleep 0.1; done', task=small, group='ephemeral_disk { size = 10 }'))
     submit(api, job('bystander', 'exec sleep 7002', task=small, group='ephemeral_disk { size = 10 }'))
-    host.until('they run', lambda: running(api, 'steady') and running(api, 'bystander'))
+    await_state('they run', lambda: running(api, 'steady') and running(api, 'bystander'))
     steady = running(api, 'steady')[0]['ID']
     submit(api, job('hog', f'sleep 7001 & while :; do cat /dev/zero >>local/big; touch {host.WORK}/full; sleep 0.02; done', task=small,
                     group='ephemeral_disk { size = 10 }'))
     host.until('the disk is full', (host.WORK / 'full').exists)
     containers.stop(api, 'bystander')
-    host.until('the node says so', said_full)
+    await_state('the node says so', said_full)
     results.equal('the exit code of the agent', client.process.poll(), None)
     client.stop()
     os.truncate(host.WORK / 'c0/client/reserve', 1 << 20)  # as if saves had used it up

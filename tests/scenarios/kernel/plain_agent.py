@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Servers and clients without any feature in use. `make test-kernel` also runs these with a program that has none."""
 from harness import host
+from harness.client import await_state
 from harness.fleet import Fleet, Member, job, running, submit
 from harness.scenario import Results, Scenario
 
@@ -30,7 +31,7 @@ def voters(api: Member) -> int:
 def join_and_leave(results: Results) -> None:
     cluster = Fleet(3, 1, more=LEAVE, patient=True)
     api, server, client = cluster.api, cluster.servers[2], cluster.clients[0]
-    host.until('three servers vote', lambda: voters(api) == 3)
+    await_state('three servers vote', lambda: voters(api) == 3)
     results.equal('the servers', members(api), {f's{i}.global': 'alive' for i in range(3)})
     results.equal('the nodes', nodes(api), {'c0': 'ready'})
 
@@ -41,7 +42,7 @@ def join_and_leave(results: Results) -> None:
     api.wait('meanwhile', 'complete')
     server.start()
     host.until('it has joined again', lambda: members(api).get('s2.global') == 'alive' and voters(api) == 3)
-    host.until('it has what it missed', lambda: server.get('/v1/job/meanwhile?stale'))
+    await_state('it has what it missed', lambda: server.get('/v1/job/meanwhile?stale'))
 
     client.stop()
     client.config.write_text(LEAVE + client.config.read_text())
@@ -61,14 +62,14 @@ def lost_node(results: Results) -> None:
     first = api.wait('web', 'running')[0]
     lost, other = sorted(cluster.clients, key=lambda one: one.name != first['NodeName'])
     lost.stop()
-    host.until('the job runs on the other node', lambda: [one['NodeName'] for one in running(api, 'web')] == [other.name])
+    await_state('the job runs on the other node', lambda: [one['NodeName'] for one in running(api, 'web')] == [other.name])
     replacement = running(api, 'web')[0]
     results.equal('the nodes', nodes(api), {lost.name: 'down', other.name: 'ready'})
     results.equal('the first allocation', api.get(f'/v1/allocation/{first["ID"]}')['ClientStatus'], 'lost')
     lost.start()
     host.until('the node is back', lambda: nodes(api).get(lost.name) == 'ready')
     # The task has outlived its agent. The node may report it as running before it learns that it must stop it.
-    host.until('the node has ended its task', lambda: api.get(f'/v1/allocation/{first["ID"]}')['TaskStates']['t']['State'] == 'dead')
+    await_state('the node has ended its task', lambda: api.get(f'/v1/allocation/{first["ID"]}')['TaskStates']['t']['State'] == 'dead')
     results.equal('the running allocations', [one['ID'] for one in running(api, 'web')], [replacement['ID']])
 
 
@@ -83,9 +84,9 @@ def garbage(results: Results) -> None:
     results.equal('its allocation', api.ask(f'/v1/allocation/{gone["ID"]}')[0], 404)
     results.equal('the running job', [one['ID'] for one in running(api, 'stays')], [kept['ID']])
     api.ask('/v1/job/stays', method='DELETE')
-    host.until('no job is left', lambda: api.get('/v1/jobs') == [])
+    await_state('no job is left', lambda: api.get('/v1/jobs') == [])
     cluster.clients[0].stop()
-    host.until('the node is collected', lambda: api.get('/v1/nodes') == [])
+    await_state('the node is collected', lambda: api.get('/v1/nodes') == [])
 
 
 SCENARIOS = [Scenario('plain-join-leave', [], join_and_leave), Scenario('plain-lost-node', [], lost_node),

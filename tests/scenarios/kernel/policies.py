@@ -7,6 +7,7 @@ import subprocess
 from typing import Any, NamedTuple
 
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Member, job, submit
 from harness.scenario import Results, Scenario
 from kernel.containers import IMAGE, NEEDS, ONCE, PATIENT, container, events, outcome, push_tools, stop
@@ -142,7 +143,7 @@ def engine_shutdown(results: Results) -> None:
         return [event for event in api.allocations(name)[0]['TaskStates']['t']['Events'] if event['Type'] == kind]
 
     def exit_code(name: str) -> int:
-        return int(host.until(f'{name} has ended', lambda: events_of(name, 'Terminated'))[0]['Details']['exit_code'])
+        return int(await_state(f'{name} has ended', lambda: events_of(name, 'Terminated'))[0]['Details']['exit_code'])
 
     def docker(name: str, words: str) -> str:
         return host.shell(f'docker -H {engines[name.split("-")[0]]} {words} t-{started[name]["ID"]}').strip()
@@ -154,7 +155,7 @@ def engine_shutdown(results: Results) -> None:
         host.until('it has printed', lambda one=one: 'up' in api.logs(one, 't'))
     for name in [name for name in first if name.endswith(('gains', 'loses', 'stopped'))]:
         run(name, '' if first[name] else own)
-        host.until('it is updated in place', lambda name=name: api.allocations(name)[0]['JobVersion'] == 1)
+        await_state('it is updated in place', lambda name=name: api.allocations(name)[0]['JobVersion'] == 1)
     run('oci-later', '')  # once it runs, the node knows of the updates
     api.wait('oci-later', 'running')
     for driver in drivers:
@@ -189,7 +190,7 @@ def process_guards(results: Results) -> None:
     cases = [Case('!uid 2 is disallowed', user='bin'), Case('!uid 5 is disallowed', user='5'), Case('!gid 1 is disallowed', user='daemon')]
     rows = [(driver, case) for driver in ('exec', 'raw_exec', 'java') for case in cases]
     rows += [('exec', Case('ran')), ('raw_exec', Case('!uid 0 is disallowed')), ('raw_exec', Case('ran', user='nobody'))]
-    host.until('the node has java', lambda: api.get('/v1/nodes')[0]['Drivers']['java']['Healthy'])
+    await_state('the node has java', lambda: api.get('/v1/nodes')[0]['Drivers']['java']['Healthy'])
     judge(results, api, {f'{driver}-{i}': (job(f'{driver}-{i}', case.script, driver=driver, config='class = "Main"' * (driver == 'java'),
                                                top='type = "batch"', group=ONCE, task=f'user = "{case.user}"'), case)
                          for i, (driver, case) in enumerate(rows)})

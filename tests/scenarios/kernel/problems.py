@@ -7,6 +7,7 @@ import time
 
 from harness import host, rebooting
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Receiver, health, job, running, site, submit
 from harness.machines import join_command, plug_in_switch
 from harness.scenario import Results, Scenario
@@ -27,7 +28,7 @@ def causes(agent: Agent) -> dict[str, str]:
 
 def await_causes(results: Results, agent: Agent, wanted: dict[str, str], seconds: int = 60) -> None:
     try:
-        host.until('the list is complete', lambda: causes(agent) == wanted, seconds)
+        await_state('the list is complete', lambda: causes(agent) == wanted, seconds)
     except TimeoutError:
         results.equal('the list', causes(agent), wanted)
 
@@ -46,14 +47,14 @@ def waiting(results: Results) -> None:
             agent.ask('/v1/job/convert/dispatch', {'Meta': {'file': name}})
         for name in ('canary', 'zero', 'parked'):
             submit(agent, job(name, top=CANARY))
-        host.until('they run', lambda: {health(agent, name) for name in ('canary', 'zero', 'parked')} == {'healthy'})
+        await_state('they run', lambda: {health(agent, name) for name in ('canary', 'zero', 'parked')} == {'healthy'})
         submit(agent, job('canary', 'exec sleep 2000', top=CANARY))
         submit(agent, job('zero', group='count = 0'))
         agent.command('job', 'scale', '-detach', 'parked', '0')
         wanted = {'prestart': 'prestart_stuck', 'never': 'never_scheduled', 'hangs': 'run_stuck', 'convert': 'run_failed',
                   'nowhere': 'unplaced', 'canary': 'canary_waiting', 'zero': 'scaled_to_zero'}
         await_causes(results, agent, wanted)
-        host.until('the slow one is up', lambda: health(agent, 'slow') == 'healthy')
+        await_state('the slow one is up', lambda: health(agent, 'slow') == 'healthy')
         host.until('all are announced', lambda: set(hooks.alerts()) >= set(wanted))
         results.equal('the alerts', set(hooks.alerts()), set(wanted))
 
@@ -65,7 +66,7 @@ def waiting(results: Results) -> None:
             results.check(one['Detail'] in agent.command('why', one['Name'])[1], f'why {one["Name"]} lacks {one["Detail"]}')
             for asked, text in shown.items():
                 results.check(all(one[key] in text for key in ('Summary', 'Detail', 'Remedy')), f'{asked} lacks {one}: {text}')
-        host.until('the metrics have them', lambda: all(f'cause="{cause}"' in agent.get('/v1/metrics?format=prometheus') for cause in wanted.values()))
+        await_state('the metrics have them', lambda: all(f'cause="{cause}"' in agent.get('/v1/metrics?format=prometheus') for cause in wanted.values()))
 
         agent.ask('/v1/acl/policy/nodes', {'Name': 'nodes', 'Rules': 'node { policy = "read" }\noperator { policy = "read" }'})
         agent.token = agent.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['nodes']})[1]['SecretID']
@@ -88,7 +89,7 @@ def hidden(results: Results) -> None:
         submit(agent, job('reader', top=QUICK + '\nafter = ["ledger:healthy"]', task=reads))
         submit(agent, job('frozen', 'kill -STOP $$; sleep 1000', top=QUICK))
         submit(agent, job('endless', top=BATCH))
-        host.until('the reader runs', lambda: health(agent, 'reader') == 'healthy')
+        await_state('the reader runs', lambda: health(agent, 'reader') == 'healthy')
         agent.ask('/v1/job/ledger', method='DELETE')
         agent.ask('/v1/var/nomad/jobs/reader', method='DELETE')
         agent.ask('/v1/cluster/backup', {})
@@ -100,7 +101,7 @@ def hidden(results: Results) -> None:
 
         node = agent.get('/v1/nodes')[0]
         agent.command('node', 'drain', '-enable', '-no-deadline', '-detach', '-yes', node['ID'])
-        host.until('the drain is stuck', lambda: causes(agent).get(node['Name']) == 'drain_stuck', 120)
+        await_state('the drain is stuck', lambda: causes(agent).get(node['Name']) == 'drain_stuck', 120)
         results.check('has no deadline' in agent.command('why', node['Name'])[1], 'why of the node')
 
 
@@ -109,9 +110,9 @@ def machines(results: Results) -> None:
 
     def voters() -> int:
         return sum(one['Voter'] for one in (fleet.api.get('/v1/operator/raft/configuration') or {}).get('Servers', []))
-    host.until('three vote', lambda: voters() == 3)
+    await_state('three vote', lambda: voters() == 3)
     submit(fleet.api, job('web', top=QUICK))
-    node = host.until('it runs', lambda: running(fleet.api, 'web'))[0]['NodeID']
+    node = await_state('it runs', lambda: running(fleet.api, 'web'))[0]['NodeID']
     host.until('why calls a server healthy', lambda: 'Server s1.global: healthy' in fleet.api.command('why', 's1')[1])
     results.equal('the list of a cluster that is well', causes(fleet.api), {})
 
@@ -130,7 +131,7 @@ def machines(results: Results) -> None:
         await_causes(results, fleet.api, {}, 20)
 
     fleet.api.command('node', 'drain', '-enable', '-detach', '-yes', node)
-    host.until('the job has nowhere to go', lambda: causes(fleet.api).get('web') == 'unplaced')
+    await_state('the job has nowhere to go', lambda: causes(fleet.api).get('web') == 'unplaced')
     fleet.servers[1].stop()
     host.until('why answers without a leader', lambda: 'the servers have no leader\n' in (said := fleet.api.command('why')[1]) and 'job web' in said)
 
@@ -141,10 +142,10 @@ def rebooted_alone(results: Results) -> None:
     join = join_command(a.set_up('nomad cluster init'), 'server')
     for other in (b, c):
         other.set_up(join)
-    host.until('three vote', lambda: sum(one['Voter'] for one in (a.get('/v1/operator/raft/configuration') or {}).get('Servers', [])) == 3)
+    await_state('three vote', lambda: sum(one['Voter'] for one in (a.get('/v1/operator/raft/configuration') or {}).get('Servers', [])) == 3)
     a.write('job.hcl', job('web', top='type = "system"', driver='exec', memory=128))
     a.ok('nomad job run -detach job.hcl')
-    host.until('it runs everywhere', lambda: [one['ClientStatus'] for one in a.get('/v1/job/web/allocations') or []] == ['running'] * 3)
+    await_state('it runs everywhere', lambda: [one['ClientStatus'] for one in a.get('/v1/job/web/allocations') or []] == ['running'] * 3)
     for machine in everyone:
         machine.power_off()
     a.boot()
@@ -160,9 +161,9 @@ def last_lines(results: Results) -> None:
     api, again = fleet.api, 'restart {\nattempts = 1000\ninterval = "1h"\ndelay = "1s"\nmode = "delay"\n}\n'
     submit(api, job('worker', 'sleep 3', top=QUICK, group=again))
     submit(api, job('shop', top=QUICK))
-    host.until('the first version runs', lambda: health(api, 'shop') == 'healthy')
+    await_state('the first version runs', lambda: health(api, 'shop') == 'healthy')
     submit(api, job('shop', r"printf 'wrong pass%s\033[2J\n' word >&2; exit 1", top=QUICK, group=again))
-    host.until('the worker has started afresh', lambda: api.allocations('worker')[0]['TaskStates']['t']['Restarts'] >= 3)
+    await_state('the worker has started afresh', lambda: api.allocations('worker')[0]['TaskStates']['t']['Restarts'] >= 3)
     await_causes(results, api, {'shop': 'crash_loop'})
     said = api.command('why')[1]
     results.check('| wrong password' in said and 'release of version 1' in said and '\x1b' not in said, f'why: {said!r}')
@@ -186,11 +187,11 @@ def last_lines(results: Results) -> None:
 def older_than_history(results: Results) -> None:
     """A server that has caught up by a snapshot has no history of the allocations in it."""
     fleet = Fleet(3, 1, settings='snapshot_every = 20\ntrailing_logs = 1')
-    leader = host.until('one server leads', fleet.leader)
+    leader = await_state('one server leads', fleet.leader)
     late = next(one for one in fleet.servers if one is not leader)
     late.stop()
     submit(leader, job('fails', 'exit 4', group=ONCE))
-    host.until('it has failed', lambda: 'fails' in causes(leader))
+    await_state('it has failed', lambda: 'fails' in causes(leader))
     alloc = leader.allocations('fails')[0]['ID']
     numbers = itertools.count()
     host.until('the log has lost its beginning', lambda: leader.ask(f'/v1/var/n{next(numbers)}', {'Items': {'a': 'b'}}, 'PUT')

@@ -6,6 +6,7 @@ import threading
 
 from harness import host, programs
 from harness.agent import SMALL_ROOT, Agent
+from harness.client import await_state
 from harness.fleet import Fleet, health, job, running, site, submit
 from harness.scenario import Results, Scenario
 
@@ -68,7 +69,7 @@ def ingress(results: Results) -> None:
     asker.start()
     shop('two')
     results.equal('node drain', api.command('node', 'drain', '-enable', '-yes', running(api, 'shop')[-1]['NodeID'])[0], 0)
-    host.until('all have moved', lambda: health(api, 'shop') == 'healthy')
+    await_state('all have moved', lambda: health(api, 'shop') == 'healthy')
     done.set()
     asker.join()
     results.check(set(answers) == {(200, 'one\n'), (200, 'two\n')}, f'the answers are {answers}')

@@ -9,6 +9,7 @@ from typing import Any
 
 from harness import host
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Member, job, running, submit
 from harness.scenario import Results, Scenario
 
@@ -46,8 +47,8 @@ def lists(results: Results) -> None:
     api = fleet.api
     with locked(api) as db:
         submit(api, job('web', top='update { min_healthy_time = "0s" }', group='count = 3'))
-        host.until('the job is deployed', lambda: (api.get('/v1/job/web/deployment') or {}).get('Status') == 'successful')
-        host.until('no evaluation is left', lambda: {one['Status'] for one in api.get('/v1/evaluations')} == {'complete'})
+        await_state('the job is deployed', lambda: (api.get('/v1/job/web/deployment') or {}).get('Status') == 'successful')
+        await_state('no evaluation is left', lambda: {one['Status'] for one in api.get('/v1/evaluations')} == {'complete'})
         results.equal('the jobs in the locked database', db.execute('SELECT count(*) FROM job').fetchone(), (0,))
         first = running(api, 'web')[0]
         deployment = api.get('/v1/deployments')[0]['ID']
@@ -61,7 +62,7 @@ def lists(results: Results) -> None:
             api.ask('/v1/namespace/other', {'Name': 'other'})
             api.ask('/v1/jobs?namespace=other', empty_job('later', '1'))
             results.equal('the jobs of a blocking query', [one['ID'] for one in waiting.result()], ['web', 'later'])
-        host.until('its evaluation is over', lambda: {one['Status'] for one in api.get('/v1/evaluations?namespace=*')} == {'complete'})
+        await_state('its evaluation is over', lambda: {one['Status'] for one in api.get('/v1/evaluations?namespace=*')} == {'complete'})
         early = {path: raw(api, path) for path in paths}
     host.until('the database has caught up', lambda: api.get('/v1/job/later/versions?namespace=other'))
     compared = 0
@@ -73,14 +74,14 @@ def lists(results: Results) -> None:
             results.equal(f'{path} from the database', after, before)
     results.check(compared >= 5, f'only {compared} lists have kept their index')
     api.ask('/v1/job/web', method='DELETE')
-    host.until('the tasks have ended', lambda: not running(api, 'web'))
+    await_state('the tasks have ended', lambda: not running(api, 'web'))
 
 
 def followers(results: Results) -> None:
     fleet = Fleet(3, 0, token=TOKEN)
-    leader = host.until('one server leads', fleet.leader)
+    leader = await_state('one server leads', fleet.leader)
     follower = next(one for one in fleet.servers if one is not leader)
-    host.until('the follower answers', lambda: follower.get('/v1/jobs') == [])
+    await_state('the follower answers', lambda: follower.get('/v1/jobs') == [])
 
     def read_own_writes(name: str) -> list[str]:
         faults = []

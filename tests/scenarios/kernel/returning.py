@@ -7,6 +7,7 @@ import threading
 from typing import Any
 
 from harness import host
+from harness.client import await_state
 from harness.fleet import Fleet, job, submit
 from harness.scenario import Results, Scenario
 from kernel import containers
@@ -23,7 +24,7 @@ def dead_job(results: Results) -> None:
         return found['Status'], found['ModifyIndex'], sorted(one['TriggeredBy'] for one in api.get('/v1/job/broken/evaluations'))
     submit(api, job('broken', 'exit 3', top=BATCH, group=containers.ONCE))
     api.wait('broken', 'failed')
-    before = host.until('the job is dead', lambda: (now := traces())[0] == 'dead' and now)
+    before = await_state('the job is dead', lambda: (now := traces())[0] == 'dead' and now)
     results.equal('its evaluations', before[2], ['alloc-failure', 'job-register'])
     client.stop()
     client.start()
@@ -68,7 +69,7 @@ def slow_engine(results: Results) -> None:
     host.until('it is asked again', lambda: len(asked) > 1)
     results.check(not healthy(), 'an engine is healthy before it has said whether it remaps users')
     informs.set()
-    host.until('the engine is found', healthy, 25)
+    await_state('the engine is found', healthy, 25)
 
 
 SCENARIOS = [Scenario('dead-job-stays-dead', [], dead_job), Scenario('slow-engine', [], slow_engine)]

@@ -8,6 +8,7 @@ import uuid
 
 from harness import host, programs
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import CLIENT, Fleet, Member, job, submit
 from harness.scenario import Results, Scenario
 
@@ -25,7 +26,7 @@ action(type="omfile" file="{work}/received" template="fields")
 def client(fleet: Fleet, name: str, settings: str, more: str = '') -> Member:
     text = CLIENT.format(servers=f'["{host.ADDRESS}:5001"]', docker=host.DOCKER, first=20000, last=20999, no_docker=',docker')
     node = Member(name, 6000, more + text.replace('client {', f'client {{\ngc_disk_usage_threshold = 100\ntask_logs {{\n{settings}\n}}', 1), fleet.api.token)
-    host.until('the node is ready', lambda: [one['Status'] for one in fleet.api.get('/v1/nodes') or []] == ['ready'])
+    await_state('the node is ready', lambda: [one['Status'] for one in fleet.api.get('/v1/nodes') or []] == ['ready'])
     return node
 
 
@@ -98,7 +99,7 @@ def syslog(results: Results) -> None:
                                   'telemetry { prometheus_metrics = true }\n')
     run(api, 'early', 'echo out; printf err >&2')
     node.ask('/v1/client/gc')
-    host.until('the outage is shown', lambda: counted(node, 'receiver_failing') == 1)
+    await_state('the outage is shown', lambda: counted(node, 'receiver_failing') == 1)
     node.stop()
     receiver = start_rsyslog()
     node.start()
@@ -107,7 +108,7 @@ def syslog(results: Results) -> None:
     receiver.send_signal(signal.SIGSTOP)
     line = 'x' * 990
     run(api, 'loud', f'seq -f "%08g {line}" 30000', 'logs {\nmax_files = 2\nmax_file_size = 1\n}')
-    host.until('the loss is counted', lambda: counted(node, 'dropped_bytes') > 0)
+    await_state('the loss is counted', lambda: counted(node, 'dropped_bytes') > 0)
     receiver.send_signal(signal.SIGCONT)
     host.until('the last line has arrived', lambda: any(f'00030000 {line}' in one for one in received('loud')))
     told = sum(int(found[1]) for one in received('loud') if (found := re.search(r'^warning .* about (\d+) bytes', one)))

@@ -8,6 +8,7 @@ from typing import Any
 
 from harness import host, programs
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Member, job, running, submit
 from harness.scenario import Results, Scenario
 from kernel import containers
@@ -25,7 +26,7 @@ def conditions(api: Agent, name: str) -> dict[str, Any]:
 
 
 def await_conditions(api: Agent, name: str, *kinds: str, seconds: int = 90) -> dict[str, Any]:
-    host.until(f'{name} has the conditions {kinds}', lambda: running(api, name) and list(conditions(api, name)) == list(kinds), seconds)
+    await_state(f'{name} has the conditions {kinds}', lambda: running(api, name) and list(conditions(api, name)) == list(kinds), seconds)
     return conditions(api, name)
 
 
@@ -119,7 +120,7 @@ def engine_disk(results: Results) -> None:
     host.start_dockerd()
     api = containers.node('docker', name='node')
     host.shell(f'mount -o remount,size=20m {disk}; cat /dev/zero >{disk}/ballast 2>/dev/null || true')
-    host.until('the problem names the disk of the engine', lambda: str(disk) in str(api.get('/v1/problems')))
+    await_state('the problem names the disk of the engine', lambda: str(disk) in str(api.get('/v1/problems')))
     results.equal('the conditions', machine_conditions(api), {'node': ['disk_full']})
 
 
@@ -135,16 +136,16 @@ def growing_volume(results: Results) -> None:
     api = containers.node('builtin', name='node', client=''.join(
         f'host_volume "{name}" {{ path = "{disk}/{name}" }}\n' for name in ('uploads', 'archive')))
     writer = host.start('writer', 'sh', '-c', f'while sleep 1; do head -c 2000000 /dev/zero >>{disk}/uploads/file; done')
-    early = host.until('the disk is announced', lambda: disk_problems(api), 150)['node']
+    early = await_state('the disk is announced', lambda: disk_problems(api), 150)['node']
     results.check(os.statvfs(disk).f_bavail > os.statvfs(disk).f_blocks / 4, 'the disk is announced when it is almost full')
     results.check('volume uploads' in early['Detail'] and 'will be full at' in early['Detail'], f'the problem is {early}')
     results.check(f'{disk}/uploads' in early['Remedy'] and 'system gc' not in early['Remedy'], f'the remedy is {early["Remedy"]}')
     writer.kill()
     host.shell(f'fallocate -l {os.statvfs(disk).f_bavail * os.statvfs(disk).f_frsize - (40 << 20)} {disk}/uploads/more')
-    host.until('the disk is nearly full', lambda: any('nearly full' in one['Summary'] for one in disk_problems(api).values()))
-    host.until('one problem names the volume', lambda: ['volume uploads' in one['Detail'] for one in disk_problems(api).values()] == [True])
+    await_state('the disk is nearly full', lambda: any('nearly full' in one['Summary'] for one in disk_problems(api).values()))
+    await_state('one problem names the volume', lambda: ['volume uploads' in one['Detail'] for one in disk_problems(api).values()] == [True])
     host.shell(f'rm {disk}/uploads/*')
-    host.until('the problem has ended', lambda: not disk_problems(api), 120)
+    await_state('the problem has ended', lambda: not disk_problems(api), 120)
 
 
 def full_container(results: Results, engine: str) -> None:
@@ -156,7 +157,7 @@ def full_container(results: Results, engine: str) -> None:
     api = containers.node(engine, name='node')
     submit(api, containers.container('quiet', 'exec sleep 1000', group='ephemeral_disk { size = 110 }'))
     submit(api, containers.container('chatty', 'head -c 450m /dev/zero >/application.log; exec sleep 1000', memory=600))
-    problem = host.until('a job is named', lambda: disk_problems(api).get('job'), 90)
+    problem = await_state('a job is named', lambda: disk_problems(api).get('job'), 90)
     results.equal('the job, and its cause', (problem['Name'], problem['Cause']), ('chatty', 'disk_filling'))
     results.check('outside its volumes' in problem['Detail'], f'the problem is {problem}')
     results.check('chatty' not in json.dumps(api.get('/v1/node/' + api.get('/v1/nodes')[0]['ID'])), 'the node names the job')
@@ -204,7 +205,7 @@ def past_usage(results: Results) -> None:
     api.ask('/v1/namespace/other', {'Name': 'other'})
     submit(api, job('web', top='type = "system"'))
     submit(api, job('hidden', top='namespace = "other"'))
-    host.until('both instances are measured', lambda: (used(api, 'web') or {}).get('Running') == 2)
+    await_state('both instances are measured', lambda: (used(api, 'web') or {}).get('Running') == 2)
     host.until('top shows all namespaces', lambda: 'other/hidden' in api.command('top')[1])
     code, said = api.command('job', 'usage', 'web', '-since', '24h')
     results.check(code == 0 and ' c0 ' in said and ' c1 ' in said, f'job usage exits with {code}: {said}')
@@ -229,11 +230,11 @@ def past_usage(results: Results) -> None:
     for file in (host.WORK / 'c1/client').glob('usage.db*'):
         file.write_bytes(b'damaged' * 1000)
     first.start()
-    host.until('the first node answers', lambda: used(api, 'web'))
+    await_state('the first node answers', lambda: used(api, 'web'))
     code, said = api.command('job', 'usage', 'web')
     results.check(code == 2 and 'No usage from node c1' in said and ' c0 ' in said, f'job usage exits with {code}: {said}')
     second.start()
-    host.until('the node with the damaged database measures again', lambda: len((api.get('/v1/usage') or {}).get('Nodes') or []) == 2)
+    await_state('the node with the damaged database measures again', lambda: len((api.get('/v1/usage') or {}).get('Nodes') or []) == 2)
     results.equal('the status for an unknown job', api.ask('/v1/job/never/usage')[0], 404)
 
 

@@ -7,6 +7,7 @@ import time
 
 from harness import host, programs
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Receiver, health, job, running, site, submit
 from harness.scenario import Results, Scenario
 
@@ -28,9 +29,9 @@ def calm(results: Results) -> None:
     results.equal('the transfer', api.command('operator', 'raft', 'transfer-leadership', '-peer-id', other['ID'])[0], 0)
     host.until('another server leads', lambda: fleet.leader() not in (before, None))
     # The stored verdict follows the allocations by a second, so at first it may still be the one from before the drain.
-    host.until('the replacements are healthy', lambda: [(one.get('DeploymentStatus') or {}).get('Healthy') for one in api.allocations('shop')
+    await_state('the replacements are healthy', lambda: [(one.get('DeploymentStatus') or {}).get('Healthy') for one in api.allocations('shop')
                                                         if one['DesiredStatus'] == 'run'] == [True] * 3)
-    host.until('the replaced allocations have ended', lambda: all(one['ClientStatus'] == 'complete' for one in api.allocations('shop')
+    await_state('the replaced allocations have ended', lambda: all(one['ClientStatus'] == 'complete' for one in api.allocations('shop')
                                                                   if one['DesiredStatus'] == 'stop'))
     host.until('the verdict is stored', lambda: 'healthy' in api.command('operator', 'sql', 'SELECT health FROM job_health')[1])
 
@@ -39,7 +40,7 @@ def calm(results: Results) -> None:
 
     def steady() -> bool:
         index, until, checks = last_entry(), time.time() + 5, f'/v1/client/allocation/{running(api, "shop")[0]["ID"]}/checks'
-        host.until('the check has run five times more', lambda: min(one['Timestamp'] for one in api.get(checks).values()) > until)
+        await_state('the check has run five times more', lambda: min(one['Timestamp'] for one in api.get(checks).values()) > until)
         return last_entry() == index
     results.check(steady(), 'steady checks write to the log')
     results.equal('the alerts of a healthy cluster', hooks.taken, [])
@@ -47,7 +48,7 @@ def calm(results: Results) -> None:
     hooks.refuses = True
     submit(api, HUGE)
     refused = json.loads(host.until('a message is refused', lambda: hooks.refused)[0][2])
-    leader = host.until('there is a leader', fleet.leader)
+    leader = await_state('there is a leader', fleet.leader)
     leader.stop()
     hooks.refuses = False
     host.until('the next leader tells of both', lambda: len(hooks.alerts()) == 2)
@@ -107,14 +108,14 @@ def rules(results: Results) -> None:
         tls {{\nrpc = true\nca_file = "nomad-agent-ca.pem"\ncert_file = "global-server-nomad.pem"\nkey_file = "global-server-nomad-key.pem"\n}}"""
     with Agent(False, more=more) as agent:
         submit(agent, site('shop', top=ROLLING))
-        host.until('the job is healthy', lambda: health(agent, 'shop') == 'healthy')
+        await_state('the job is healthy', lambda: health(agent, 'shop') == 'healthy')
         agent.ask('/v1/cluster/backup', {})
         used = set(re.findall(r'\b(?:nomad|process)_\w+', ' '.join(queries) + (MONITORING / 'alerts.yml').read_text()))
 
         def missing() -> set[str]:
             return used - set(re.findall(r'^\w+', agent.get('/v1/metrics?format=prometheus'), re.M))
         try:
-            host.until('all series are there', lambda: not missing(), 20)
+            await_state('all series are there', lambda: not missing(), 20)
         finally:
             results.equal('the series that rules and dashboard lack', missing(), set())
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from harness import host, programs, registry
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Member, job, running, submit
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, NODE, container
@@ -132,7 +133,7 @@ def who(results: Results) -> None:
     api.ask('/v1/namespace/bank', {'Name': 'bank'})
     submit(api, job('merger', top='namespace = "bank"', memory=NOWHERE))
     submit(api, job('web', top='update { max_parallel = 0 }'))
-    alloc = host.until('the job runs', lambda: running(api, 'web'))[0]['ID']
+    alloc = await_state('the job runs', lambda: running(api, 'web'))[0]['ID']
     night = new_token(api, 'night-shift', 'namespace "default" { policy = "write" }')
     ada = sign_in(api, 'ada@example.com')
     results.equal('the restart', ask_as(night, api, f'/v1/client/allocation/{alloc}/restart', {})[0], 200)
@@ -159,7 +160,7 @@ def image_rights(results: Results) -> None:
     api.ask('/v1/namespace/bank', {'Name': 'bank'})
     for name, space in (('shop', 'default'), ('merger', 'bank')):
         submit(api, container(name, 'true', 'network_mode = "none"', image=registry.push(name, [registry.base()]), top=f'type = "batch"\nnamespace = "{space}"'))
-    host.until('both have run', lambda: [one['ClientStatus'] for one in api.get('/v1/allocations?namespace=*')] == ['complete'] * 2)
+    await_state('both have run', lambda: [one['ClientStatus'] for one in api.get('/v1/allocations?namespace=*')] == ['complete'] * 2)
     watcher = new_token(api, 'watcher', 'node { policy = "write" }\nnamespace "default" { policy = "read" }')
 
     def names(images: Any) -> list[str]:
@@ -189,10 +190,10 @@ def no_quorum(results: Results) -> None:
 def plain_http(results: Results) -> None:
     """Browsers trust loopback as they trust https, and send other headers to any other address."""
     done = subprocess.run([programs.ROOT / 'tests/web/pages.sh'], capture_output=True, text=True,
-                          env={**os.environ, 'NOMAD_BIN': str(programs.OURS), 'WEB_ADDRESS': host.ADDRESS, 'CHROMIUM': programs.path('chromium')})
+                          env={**os.environ, 'NOMAD_BIN': str(programs.OURS), 'WEB_ADDRESS': host.ADDRESS, 'CHROMIUM': programs.path('chromium-headless-shell')})
     results.check(done.returncode == 0 and not done.stdout.startswith('skipped'), done.stdout + done.stderr)
 
 
 SCENARIOS = [Scenario('unkind-receiver', [], unkind), Scenario('who', ['openssl'], who), Scenario('no-quorum', [], no_quorum),
              Scenario('image-rights', NEEDS, image_rights),
-             Scenario('repeats', ['prometheus-alertmanager'], repeats), Scenario('plain-http', ['chromium'], plain_http, seconds_max=1500)]
+             Scenario('repeats', ['prometheus-alertmanager'], repeats), Scenario('plain-http', ['chromium-headless-shell'], plain_http, seconds_max=1500)]

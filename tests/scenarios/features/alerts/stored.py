@@ -16,6 +16,7 @@ from typing import Any
 from features.alerts.delivery import BOSS, NOWHERE, ask_as, new_token
 from harness import host, programs
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Receiver, job, submit
 from harness.scenario import Results, Scenario
 
@@ -94,7 +95,7 @@ def mail(results: Results) -> None:
         store('ops', '127.0.0.1', 'ops@example.com', 'wrong')
         store('team', '127.0.0.1', 'grey@example.com,nobody@example.com,ada@example.com')
         submit(agent, job('huge', memory=NOWHERE))
-        host.until('both refusals are problems', lambda: 'refused the login: 535' in (found := problems(agent, 'webhook_refuses')).get('ops', '')
+        await_state('both refusals are problems', lambda: 'refused the login: 535' in (found := problems(agent, 'webhook_refuses')).get('ops', '')
                    and 'nobody@example.com: 550' in found.get('team', ''))
         host.until('the deferred recipient has the alert', lambda: box.about('grey', 'job huge'))
         results.equal('the copies for the recipient beside it', len(box.about('ada', 'job huge')), 1)
@@ -163,7 +164,7 @@ def outage(results: Results) -> None:
     fleet = Fleet(3, 0, f'alert "typo" {{\nheartbeat = "{switch.URL}/unknown"\n}}', BOSS, patient=True)
     api = fleet.api
     host.until('the receiver is stored', lambda: not add(api, 'ops', '-webhook', f'{hooks.URL}/json', '-heartbeat', f'{switch.URL}/ops?status=up'))
-    host.until('the wrong heartbeat URL is a problem', lambda: 'not found' in problems(api, 'heartbeat_failed').get('typo', ''), 150)
+    await_state('the wrong heartbeat URL is a problem', lambda: 'not found' in problems(api, 'heartbeat_failed').get('typo', ''), 150)
     host.until('the right one was called twice', lambda: switch.calls.count(('/ops?status=up', None)) == 2)
 
     for server in fleet.servers:

@@ -9,6 +9,7 @@ from typing import Any
 from features.compose.compose_commands import Shop, shop_on
 from features.compose.compose_lasting import IDLE, IMAGE, begin, inside, locally, project, release
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, NODE
@@ -61,7 +62,7 @@ def second_checkout(results: Results, shop: Shop) -> None:
     done = compose_in(shop, 'clone/shop', 'up')
     results.check(done.returncode == 0 and 'trash' in done.stderr and 'app:/site/page' in done.stderr, f'a removal: {done}')
     results.equal('the source after a removal', inside(shop, 'app', 'ls /site /site/dist'), '/site: dist draft index /site/dist: two.js')
-    host.until('the trash has the page', lambda: 'shop_dir_site-superseded' in json.dumps(trash(shop)))
+    await_state('the trash has the page', lambda: 'shop_dir_site-superseded' in json.dumps(trash(shop)))
 
 
 def fresh_checkout(results: Results) -> None:
@@ -224,7 +225,7 @@ def unrecorded_folder(results: Results) -> None:
     root = '11111111-2222-3333-4444-555555555555'
     api = Member('node', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), root)
     host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': root})[0] == 200)
-    host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
+    await_state('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
     shop = shop_on(results, api, {})
     api.ask('/v1/acl/policy/jobs', {'Name': 'jobs', 'Rules': 'node { policy = "read" }\nnamespace "default" { capabilities = ["list-jobs", "read-job", "submit-job"] }'})
     os.environ['NOMAD_TOKEN'] = api.ask('/v1/acl/token', {'Type': 'client', 'Policies': ['jobs']})[1]['SecretID']

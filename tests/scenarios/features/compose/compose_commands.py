@@ -5,6 +5,7 @@ import os
 import subprocess
 
 from harness import host, registry
+from harness.client import await_state
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
 from kernel.containers import IMAGE, NEEDS, node, push_tools
@@ -72,7 +73,7 @@ def first_start(results: Results, shop: Shop) -> None:
     results.equal('the health', shop.out('ps', '--format', '{{.Service}} {{.State}} {{.Health}}'), 'db running healthy\nweb running \n')
     results.equal('the log of db', shop.out('logs', '--tail', '1', 'db'), 'db-1  | started\n')
     path = f'/v1/node/{shop.api.get("/v1/nodes")[0]["ID"]}'
-    host.until('what the image of web has filled is unwritten', lambda: shop.api.get(path)['Attributes'].get('unique.storage.unwritten'))
+    await_state('what the image of web has filled is unwritten', lambda: shop.api.get(path)['Attributes'].get('unique.storage.unwritten'))
     results.equal('a misspelt service', shop.run('logs', 'wbe').stderr, 'no such service: wbe\n')
 
 
@@ -129,7 +130,7 @@ def endings(results: Results, shop: Shop) -> None:
 def shop_on(results: Results, api: Member, files: dict[str, str]) -> Shop:
     results.equal('network enable', api.command('network', 'enable')[0], 0)
     path = f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}'
-    host.until('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
+    await_state('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
     (host.WORK / 'shop').mkdir()
     for name, text in files.items():
         host.write(f'shop/{name}', text)

@@ -2,6 +2,7 @@
 """The data of a Compose project through a rename and `down -v`. It needs neither an engine nor a registry."""
 from features.compose.compose_commands import Shop, shop_on
 from harness import host, programs
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 from kernel.containers import node
 
@@ -36,7 +37,7 @@ def rename(results: Results, shop: Shop) -> None:
     host.until('db has set its trap', lambda: 'up db' in lives(shop, 'db'))
     host.write('shop/compose.yaml', PROJECT.format(database='pg'))
     up = host.start('up', shop.api.program, 'compose', '-address', shop.api.url, '-f', 'shop/compose.yaml', 'up')
-    host.until('pg waits for db', lambda: any('it holds volume shop_rows' in one['ClientDescription'] for one in shop.api.allocations('shop')))
+    await_state('pg waits for db', lambda: any('it holds volume shop_rows' in one['ClientDescription'] for one in shop.api.allocations('shop')))
     shop.out('exec', 'web', 'sh', '-c', ': >/rows/may-end')
     results.equal('the exit code of up', up.wait(120), 0)
     host.until('pg has written', lambda: 'up pg' in lives(shop, 'pg'))

@@ -7,6 +7,7 @@ import subprocess
 
 from features.compose.compose_commands import Shop, shop_on
 from harness import host, programs
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 from kernel.containers import events, node, stop
 
@@ -110,7 +111,7 @@ def restarted_agent(results: Results, shop: Shop, engine: str) -> None:
 
 def evicted_run(results: Results, shop: Shop) -> None:
     command = begin(shop, 'run', '--no-deps', '--interactive=false', '--name', 'once', 'api')
-    host.until('the job is registered', lambda: shop.api.get('/v1/job/shop.run.once'))
+    await_state('the job is registered', lambda: shop.api.get('/v1/job/shop.run.once'))
     alloc = shop.api.wait('shop.run.once', 'running')[0]
     results.equal('alloc stop', shop.api.command('alloc', 'stop', '-detach', alloc['ID'])[0], 0)
     code, said = command.wait(90), (host.WORK / 'run.log').read_text(errors='replace')[-500:]

@@ -9,6 +9,7 @@ from features.images.pushing import archive
 from features.machines.recipes import WEB_JOB, Reader, section
 from features.network import tunnels
 from harness import host, registry
+from harness.client import await_state
 from harness.fleet import Member
 from harness.machines import Machine, plug_in_switch
 from harness.scenario import Results, Scenario
@@ -132,7 +133,7 @@ def stored_values(results: Results) -> None:
     image = registry.push('shop', [registry.base()], Env=['PATH=/bin'])
     api = Member('node', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), ROOT)
     host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': ROOT})[0] == 200)
-    host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
+    await_state('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
     os.environ['NOMAD_TOKEN'] = ROOT
     shop = shop_on(results, api, {'compose.yaml': PROJECT.replace('IMAGE', image), '.env': DOT_ENV})
     pipeline = Pipeline(shop)

@@ -7,6 +7,7 @@ from typing import Any
 from features.images.pushing import archive
 from features.network import tunnels
 from harness import host, registry
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.registry import entry, layer
 from harness.scenario import Results, Scenario
@@ -34,7 +35,7 @@ def forks(admin: Machine) -> list[Any]:
 def names(results: Results, a: Machine) -> None:
     first = a.ok('nomad compose ps -q web').strip()
     a.ok('nomad compose scale web=2')
-    host.until('the second replica runs on a', lambda: places(a).get('shop.web[1]') == 'a')
+    await_state('the second replica runs on a', lambda: places(a).get('shop.web[1]') == 'a')
     results.check(first in a.ok('nomad compose ps -q web'), 'scaling has replaced the first replica')
     for asker in ('cache', '--index 2 web'):
         for number in (1, 2):
@@ -60,25 +61,25 @@ def instances(results: Results) -> None:
 
     old = volumes(a)
     node = next(one['ID'] for one in a.get('/v1/nodes') if one['Name'] == 'b')
-    host.until('b reports the unwritten volumes', lambda: sorted(
+    await_state('b reports the unwritten volumes', lambda: sorted(
         a.get(f'/v1/node/{node}')['Attributes'].get('unique.storage.unwritten', '').split()[1:]) == sorted([old['cache'], old['late']]))
     path = a.get(f'/v1/volume/host/{old["late"]}')['HostPath']
     b.crash()
     b.write(f'{path}/last', 'words')
-    host.until('the unwritten services run on a', lambda: [places(a).get(f'shop.{name}[0]') for name in ('cache', 'late')] == ['a', 'a'], 240)
+    await_state('the unwritten services run on a', lambda: [places(a).get(f'shop.{name}[0]') for name in ('cache', 'late')] == ['a', 'a'], 240)
     results.equal('the written volume', (volumes(a)['db'], places(a).get('shop.db[0]')), (old['db'], None))
 
     b.set_up(join)
     host.until('both copies are in the trash', lambda: all(word in a.ok('nomad volume trash') for word in ('deleted', 'replaced')))
-    found = host.until('the late write is a problem', lambda: forks(a))
+    found = await_state('the late write is a problem', lambda: forks(a))
     results.equal('the volumes that are named', [one['ObjectID'] for one in found], [old['late']])
     a.ok(re.findall(r'nomad volume undelete[^.]*', found[0]['Remedy'])[0])
     host.until('late has its write again', lambda: a.run('nomad compose exec -T late cat /store/last')[1] == 'words')
-    host.until('the problem ends', lambda: not forks(a))
+    await_state('the problem ends', lambda: not forks(a))
 
     host.until('db runs again', lambda: a.run('nomad compose exec -T db touch /store/rows')[0] == 0)
     a.ok('nomad node drain -enable -yes b')
-    host.until('all run on a', lambda: list(places(a).values()) == ['a'] * 5)
+    await_state('all run on a', lambda: list(places(a).values()) == ['a'] * 5)
     results.equal('the files after a plain drain', a.ok('nomad compose exec -T db ls /store').split(), ['passwd', 'rows', 'seed'])
 
 

@@ -5,6 +5,7 @@ import socket
 from typing import Any
 
 from harness import host, registry
+from harness.client import await_state
 from harness.fleet import Member, health
 from harness.scenario import Results, Scenario
 from kernel.containers import IMAGE, NEEDS, node, push_tools
@@ -98,7 +99,7 @@ def first_start(results: Results, api: Member) -> None:
     limit = 'cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null; true'
     results.equal('the memory limit of web', inside(api, 'web', limit), str(48 << 20))
     results.check((unlimited := inside(api, 'db', limit)) == 'max' or int(unlimited) > 1 << 50, f'db has the limit {unlimited}')
-    host.until('the job is healthy', lambda: health(api, 'shop') == 'healthy')
+    await_state('the job is healthy', lambda: health(api, 'shop') == 'healthy')
 
 
 def changes(results: Results, api: Member) -> None:
@@ -133,7 +134,7 @@ def project(results: Results, engine: str) -> None:
     api = node(engine, name='one')
     results.equal('network enable', api.command('network', 'enable')[0], 0)
     path = f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}'
-    host.until('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
+    await_state('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
     (host.WORK / 'shop/site').mkdir(parents=True)
     for name, text in {'compose.yaml': SHOP, '.env': 'PASSWORD=hunter2\n', 'key.txt': 'open sesame', 'site/index.html': 'one'}.items():
         host.write(f'shop/{name}', text)

@@ -12,6 +12,7 @@ from typing import Any
 
 from features.compose.compose_commands import Shop, shop_on
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import CLIENT, Fleet, Member, job, submit
 from harness.scenario import Results, Scenario
 from kernel.containers import IMAGE, NEEDS, container, node, push_tools
@@ -126,7 +127,7 @@ def grants(results: Results, shop: Shop, db: dict[str, Any]) -> None:
         results.equal('the command in the refusal', line, f'  nomad node allow {words}')
         attributes = shop.api.get(node_path)['Attributes']
         host.shell(f'nomad() {{ {shop.api.program} "$@"; }}; {line}')
-        host.until('the servers know', lambda old=attributes: shop.api.get(node_path)['Attributes'] != old)  # type: ignore[misc]
+        await_state('the servers know', lambda old=attributes: shop.api.get(node_path)['Attributes'] != old)  # type: ignore[misc]
         shop.out('up', '-d')
     shop.out('exec', 'tool', 'test', '-f', '/media')
     results.equal('the start of the other service', started(), before)
@@ -151,7 +152,7 @@ def through_a_server(results: Results) -> None:
     api, binaries = fleet.api, os.path.dirname(os.path.realpath(programs.path('postgres')))
     # This client leaves access control to the server's word.
     Member('node', 6000, CLIENT.format(servers=json.dumps([f'{host.ADDRESS}:5001']), docker=host.DOCKER, first=20000, last=20999, no_docker=',docker'), '')
-    host.until('the node is ready', lambda: [one['Status'] for one in api.get('/v1/nodes') or []] == ['ready'])
+    await_state('the node is ready', lambda: [one['Status'] for one in api.get('/v1/nodes') or []] == ['ready'])
     postgres = (f'cd /dev/shm; exec setpriv --reuid nobody sh -c "{binaries}/initdb -N -A trust -U postgres --locale=C --wal-segsize=1 pg$$ && exec {binaries}/postgres'
                 f' -D pg$$ -h 127.0.0.1 -k \'\' -c max_connections=150 -c shared_buffers=2MB"')
     for name, script, network in (('db', postgres, 'network { mode = "none" }'), ('open', 'exec sleep 1000', '')):

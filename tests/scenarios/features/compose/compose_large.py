@@ -7,6 +7,7 @@ import pathlib
 from features.compose.compose_commands import Shop
 from features.compose.compose_lasting import begin, inside, locally, project
 from harness import host
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS
 
@@ -60,12 +61,12 @@ def interrupt_renewal(shop: Shop, cancel: bool) -> str:
     inside(shop, 'app', 'echo kept >cache/file; echo kept >store/file')
     before = {one['ID'] for one in shop.api.allocations('shop')}
     up = host.start('up', shop.api.program, 'compose', '-address', shop.api.url, '-f', 'shop/compose.yaml', 'up', '-V')
-    host.until('the service is stopped', lambda: 'compose_renewing' in json.dumps(shop.api.get('/v1/job/shop')))
+    await_state('the service is stopped', lambda: 'compose_renewing' in json.dumps(shop.api.get('/v1/job/shop')))
     up.kill()
     if cancel:
         nomad(shop, 'procedure', 'cancel', 'shop')
     (pathlib.Path(shop.api.get(f'/v1/volume/host/{cache}')['HostPath']) / 'end').touch()
-    host.until('it has ended', lambda: all(one['ClientStatus'] != 'running' for one in shop.api.allocations('shop') if one['ID'] in before))
+    await_state('it has ended', lambda: all(one['ClientStatus'] != 'running' for one in shop.api.allocations('shop') if one['ID'] in before))
     return str(cache)
 
 

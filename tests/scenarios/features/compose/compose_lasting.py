@@ -6,6 +6,7 @@ from typing import Any
 
 from features.compose.compose_commands import Shop, shop_on
 from harness import host, registry
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, node
 
@@ -128,7 +129,7 @@ def illness(results: Results) -> None:
         project(stats=ill, report=waiting, web={'scale': 2, 'environment': {'EDITION': edition}})
         results.equal(f'up {words}', shop.run('up', *words).returncode, code)
         results.equal('the second replica', shop.out('exec', '--index', '2', 'web', 'sh', '-c', 'echo $EDITION').strip(), edition)
-    host.until('the deployment has failed', lambda: shop.api.get('/v1/job/shop/deployment')['Status'] == 'failed')
+    await_state('the deployment has failed', lambda: shop.api.get('/v1/job/shop/deployment')['Status'] == 'failed')
     results.check('shop-report-1' not in shop.ids(), 'the dependent has not waited')
     inside(shop, 'stats', 'touch /store/well')
     host.until('the dependent starts', lambda: 'report' in shop.out('ps', '--status', 'running'))

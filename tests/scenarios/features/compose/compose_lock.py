@@ -9,6 +9,7 @@ import subprocess
 
 from features.compose.compose_commands import Shop, shop_on
 from harness import host, programs
+from harness.client import await_state
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
 from kernel.containers import NODE
@@ -54,7 +55,7 @@ def said(name: str) -> str:
 
 
 def rows(shop: Shop) -> pathlib.Path:
-    volume = host.until('the volume is there', lambda: [one for one in shop.api.get('/v1/volumes?type=host') or [] if one['State'] == 'ready'])
+    volume = await_state('the volume is there', lambda: [one for one in shop.api.get('/v1/volumes?type=host') or [] if one['State'] == 'ready'])
     return pathlib.Path(shop.api.get(f'/v1/volume/host/{volume[0]["ID"]}')['HostPath'])
 
 
@@ -105,7 +106,7 @@ def shutdowns(results: Results, shop: Shop) -> None:
     host.until('db has set its trap', (old / 'db-runs').exists)
     os.environ['NOMAD_TOKEN'] = ROOT
     down = begin(shop, 'down', 'down', '-v')
-    host.until('the job is stopped', lambda: shop.api.get('/v1/job/shop')['Stop'])
+    await_state('the job is stopped', lambda: shop.api.get('/v1/job/shop')['Stop'])
     down.kill()
     results.check('shutdown of project "shop"' in shop.api.command('procedure', 'list')[1], 'the procedure is not listed')
     os.environ['NOMAD_TOKEN'] = deployer
@@ -129,7 +130,7 @@ def shutdowns(results: Results, shop: Shop) -> None:
 def lock(results: Results) -> None:
     api = Member('node', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), ROOT)
     host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': ROOT})[0] == 200)
-    host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
+    await_state('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
     shop = shop_on(results, api, {'compose.yaml': PROJECT, 'schema': 'one'})
     host.shell(f'{programs.ROOT}/tests/demo/pack_busybox.sh {host.WORK}/shell.tar')
     results.equal('image push', api.command('image', 'push', host.WORK / 'shell.tar')[0], 0)

@@ -11,6 +11,7 @@ from features.compose.compose_commands import Shop, shop_on
 from features.compose.compose_lasting import IDLE, begin, inside, project, release
 from features.compose.compose_origins import answering
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, NODE
@@ -137,7 +138,7 @@ def rights_and_builds(results: Results) -> None:
     os.environ['NOMAD_TOKEN'] = ROOT
     api = Member('node', 5000, 'acl { enabled = true }\n' + NODE.format(engine='builtin', docker=host.DOCKER, settings='', client=''), ROOT)
     host.until('there is a first token', lambda: api.ask('/v1/acl/bootstrap', {'BootstrapSecret': ROOT})[0] == 200)
-    host.until('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
+    await_state('the node is ready', lambda: [one for one in api.get('/v1/nodes') or [] if one['Status'] == 'ready'])
     shop = shop_on(results, api, {'Dockerfile': 'FROM scratch\n'})
     os.environ['NOMAD_BUILDER'] = builder = str(host.write('shop/docker', BUILDER.format(work=host.WORK)))
     host.shell(f'chmod +x {builder} && {programs.ROOT}/tests/demo/pack_busybox.sh {host.WORK}/shell.tar')

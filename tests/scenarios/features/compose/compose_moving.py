@@ -7,6 +7,7 @@ import subprocess
 
 from features.compose.compose_commands import shop_on
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Fleet
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS
@@ -89,7 +90,7 @@ def moving_in(results: Results) -> None:
     follow('compose down')
     refused('nomad volume import shop_data reports', '-replace')
     follow('-replace')
-    replaced = host.until('the old data is listed', lambda: [one for one in api.get('/v1/volumes/trash') if one['Reason'] == 'replaced'])
+    replaced = await_state('the old data is listed', lambda: [one for one in api.get('/v1/volumes/trash') if one['Reason'] == 'replaced'])
     results.check(os.path.exists(f'{replaced[0]["Path"]}/new'), 'the trash lacks the old data')
     follow('docker:shop_data_new')
     results.equal('the rest of the page', list(page), [])

@@ -6,6 +6,7 @@ from features.compose.compose_checkouts import compose_in, registered, write_ser
 from features.compose.compose_commands import Shop, shop_on
 from features.compose.compose_lasting import begin, locally, project, release
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, NODE
@@ -68,20 +69,20 @@ def shared_host(results: Results) -> None:
 
     serve()
     shop.out('up', '-d')
-    host.until('the ingress has the host', lambda: shop.api.get('/v1/ingress')['Jobs'])
+    await_state('the ingress has the host', lambda: shop.api.get('/v1/ingress')['Jobs'])
     done = shop.run('-p', 'staging', 'up', '--dry-run')
     results.check(done.returncode == 0 and '"shop" serves shop.test' in done.stderr, f'the dry run: {done}')
     code, said = answering(shop, 'shop', 'n', '-p', 'staging', 'up', '-d')
     results.check(code == 1 and 'Share the visitors?' in said and not shop.api.get('/v1/job/staging'), f'the answer no: {said}')
     done = shop.run('-p', 'staging', 'up', '-d')
     results.check(done.returncode == 0 and '"shop" serves shop.test' in done.stderr, f'a script: {done}')
-    results.equal('the projects with the problem', [one['Name'] for one in host.until('there is a problem', sharing)], ['staging'])
+    results.equal('the projects with the problem', [one['Name'] for one in await_state('there is a problem', sharing)], ['staging'])
     results.check('shared with project shop' in shop.api.command('why')[1], 'why does not list the problem')
 
     serve(path='/staging')
     code, said = answering(shop, 'shop', 'n', '-p', 'staging', 'up', '-d')
     results.equal(f'another path: {said}', code, 0)
-    host.until('the problem is resolved', lambda: not sharing())
+    await_state('the problem is resolved', lambda: not sharing())
 
 
 SCENARIOS = [Scenario('compose-origin', [*NEEDS, 'last-release'], origin), Scenario('compose-shared-host', [*NEEDS, 'traefik'], shared_host)]

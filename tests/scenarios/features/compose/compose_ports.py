@@ -5,6 +5,7 @@ import socket
 
 from features.compose.compose_jobs import compose, inside, instances
 from harness import host
+from harness.client import await_state
 from harness.fleet import Member
 from harness.scenario import Results, Scenario
 from kernel.containers import IMAGE, NEEDS, node, push_tools
@@ -75,7 +76,7 @@ def ports(results: Results) -> None:
     api = node('builtin', name='one')
     results.equal('network enable', api.command('network', 'enable')[0], 0)
     path = f'/v1/node/{api.get("/v1/nodes")[0]["ID"]}'
-    host.until('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
+    await_state('the node is in the network', lambda: api.get(path)['Attributes'].get('network.cluster'))
     (host.WORK / 'shop').mkdir()
     first_start(results, api)
     updates(results, api)

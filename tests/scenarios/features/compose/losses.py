@@ -8,6 +8,7 @@ from typing import Any
 from features.images.pushing import archive
 from features.network import tunnels
 from harness import acme, host, registry
+from harness.client import await_state
 from harness.machines import join_command, plug_in_switch
 from harness.rebooting import Computer
 from harness.scenario import Results, Scenario
@@ -74,7 +75,7 @@ def three_machines(results: Results) -> None:
     (a.home / 'site.tar').write_bytes(archive('site:1', [registry.base()]))
     a.write('compose.yaml', project())
     a.ok(f'nomad ingress enable -no-acme -traefik-path {acme.TOOLS}/traefik; nomad image push site.tar; nomad compose up')
-    host.until('all instances run', lambda: len(instances(a)) == 14)
+    await_state('all instances run', lambda: len(instances(a)) == 14)
     for kind, shares in ((STORES, [2, 2, 3]), (list(PORTS), [1, 1, 2]), (['web'], [1, 1, 1])):
         nodes = collections.Counter(one['NodeName'] for one in instances(a) if one['TaskGroup'] in kind)
         results.equal(f'the spread of {kind}', sorted(nodes.values()), shares)
@@ -96,7 +97,7 @@ def three_machines(results: Results) -> None:
     # The servers may still list an instance as running while its node starts it again.
     for name in waiting:
         host.until(f'{name} has started', lambda name=name: a.run(f'nomad compose exec -T {name} true')[0] == 0)
-    host.until('the same instances run again', lambda: waiting.items() <= services_on(a, victim).items() and len(instances(a)) == 14)
+    await_state('the same instances run again', lambda: waiting.items() <= services_on(a, victim).items() and len(instances(a)) == 14)
     for port in (PORTS[name] for name in waiting if name in PORTS):
         host.until('the port answers again', lambda port=port: host.http(f'http://{victim.ip}:{port}/')[0] == 200)
 
@@ -109,7 +110,7 @@ def three_machines(results: Results) -> None:
     results.equal('the restored data', a.ok('nomad compose exec -T db cat /data/rows').strip(), victim.name)
     for command in re.findall(r'nomad volume delete [^;\n]*', a.ok('nomad why shop')):
         a.ok(command)
-    host.until('the other stores start anew', lambda: {one['TaskGroup'] for one in instances(a)} >= set(STORES), 60)
+    await_state('the other stores start anew', lambda: {one['TaskGroup'] for one in instances(a)} >= set(STORES), 60)
 
 
 SCENARIOS = [Scenario('losses', [*containers.NEEDS, *tunnels.NEEDS, 'traefik', 'lego', 'restic'], three_machines)]

@@ -67,10 +67,10 @@ def owner(results: Results) -> None:
         nomad image push {host.WORK}/shop.tar; nomad image push -name spare:1 {host.WORK}/shop.tar; nomad compose up""")
     site = {'address': one.ip, 'token': one.token(), 'folder': str(host.WORK), 'shells': {'one': one.words('')[:-1], 'two': two.words('')[:-1]}}
     done = subprocess.run(['node', programs.ROOT / 'tests/web/owner/run.mjs'], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env={
-        **os.environ, 'SITE': json.dumps(site), 'CHROMIUM': programs.path('chromium'),
+        **os.environ, 'SITE': json.dumps(site), 'CHROMIUM': programs.path('chromium-headless-shell'),
         'NODE_EXTRA_CA_CERTS': str(one.home / 'etc/nomad.d/tls/ca.pem')})
     print(done.stdout)
     results.equal('the exit code of the browser tests', done.returncode, 0)
 
 
-SCENARIOS = [Scenario('web-tasks', [*acme.NEEDS, *containers.NEEDS, *tunnels.NEEDS, 'restic', 'chromium'], owner)]
+SCENARIOS = [Scenario('web-tasks', [*acme.NEEDS, *containers.NEEDS, *tunnels.NEEDS, 'restic', 'chromium-headless-shell'], owner)]

@@ -7,6 +7,7 @@ import shlex
 from features.git import forge
 from features.git.forge import PREVIEWS, REGISTRY, SHOP, Site
 from harness import host
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 
 SECRET = 'only-for-production'
@@ -183,9 +184,9 @@ def limits(results: Results, site: Site) -> None:
     results.equal('a build above its time', site.outcome(endless, 'slow'), 'timed out')
     results.equal("that build's processes", admin.run("pgrep -f '^sleep 4711'")[1], '')
     site.commit('One too many', {}, 'late')
-    host.until('the second preview waits', lambda: (site.branch('late') or {}).get('State') == 'waits until another preview ends')
+    await_state('the second preview waits', lambda: (site.branch('late') or {}).get('State') == 'waits until another preview ends')
     admin.ok(f'nomad git follow {forge.HTTPS_URL} -preview-ttl 1s')
-    host.until('the previews have expired', lambda: [one['Name'] for one in admin.get('/v1/namespaces') if '--' in one['Name']] == [])
+    await_state('the previews have expired', lambda: [one['Name'] for one in admin.get('/v1/namespaces') if '--' in one['Name']] == [])
 
 
 def branches(results: Results) -> None:

@@ -16,6 +16,7 @@ from features.machines import tutorial
 from features.network import tunnels
 from features.volumes import failover, standby
 from harness import acme, host, rebooting, registry
+from harness.client import await_state
 from harness.machines import SWITCH, join_command, plug_in_switch
 from harness.scenario import Scenario
 from kernel import containers
@@ -160,7 +161,7 @@ class Site:
         return self.git('rev-parse HEAD')
 
     def report(self) -> Any:
-        return host.until('the servers answer', lambda: self.admin.get('/v1/git/repository/shop'))
+        return await_state('the servers answer', lambda: self.admin.get('/v1/git/repository/shop'))
 
     def branch(self, name: str) -> Any:
         return next((one for one in self.report()['Branches'] if one['Branch'] == name), None)
@@ -174,7 +175,7 @@ class Site:
             one = self.branch(branch)
             return '' if not one or one['Commit']['ID'] != commit or one['State'].startswith(UNFINISHED) else str(one['State'])
         try:
-            return str(host.until(f'the run of {commit[:8]} ends', ended, 400))
+            return str(await_state(f'the run of {commit[:8]} ends', ended, 400))
         except TimeoutError as error:
             raise TimeoutError(f'{error}: {self.admin.run("nomad git status shop; nomad why")[1]}{self.log(branch)}') from None
 

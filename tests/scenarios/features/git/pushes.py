@@ -10,6 +10,7 @@ from features.git import forge
 from features.git.forge import PREVIEWS, SHOP, Site
 from features.volumes import standby
 from harness import host
+from harness.client import await_state
 from harness.machines import SWITCH
 from harness.scenario import Results, Scenario
 
@@ -64,13 +65,13 @@ def bad_commits(results: Results, site: Site) -> None:
     unbuilt = site.commit('Break the build', {'index.cgi': forge.page('v3'), 'Dockerfile': forge.DOCKERFILE + 'RUN echo no such "pack"age; false\n'})
     results.equal('the commit that does not build', site.outcome(unbuilt), 'build failed')
     results.check('no such package' in site.log(), f'the log of the build is {site.log()}')
-    problem = host.until('the failure is a problem', lambda: [one for one in admin.get('/v1/problems') or [] if one['Name'] == 'shop.deploy'])[0]
+    problem = await_state('the failure is a problem', lambda: [one for one in admin.get('/v1/problems') or [] if one['Name'] == 'shop.deploy'])[0]
     results.check(f'{unbuilt[:8]} Break the build' in problem['Remedy'] and 'nomad git logs shop' in problem['Remedy'], f'the problem is {problem}')
     results.check(f'{bad[:8]} Break the page: deployment failed' in admin.ok('nomad history -namespace shop shop'), 'the history does not name the commit')
     code, said = admin.run('nomad git deploy shop')
     results.check(code == 1 and 'no such package' in said and said.endswith('build failed\n'), f'`git deploy` exits with {code}: {said}')
     site.git(f'push -q -f origin {bad}:main')
-    host.until('the cluster sees the earlier commit', lambda: site.report()['Source']['Heads'][0]['Commit']['ID'] == bad)
+    await_state('the cluster sees the earlier commit', lambda: site.report()['Source']['Heads'][0]['Commit']['ID'] == bad)
 
 
 def lost_builder(results: Results, site: Site) -> None:
@@ -80,12 +81,12 @@ def lost_builder(results: Results, site: Site) -> None:
     site.commit('Wait at the gate', {'Dockerfile': forge.DOCKERFILE + GATE})
     host.until('the build waits', lambda: re.search('^at the gate', site.log(), re.M), 200)
     skipped = site.commit('Push quickly', {'index.cgi': forge.page('v4')})
-    host.until('the cluster sees the second commit', lambda: site.report()['Source']['Heads'][0]['Commit']['ID'] == skipped)
+    await_state('the cluster sees the second commit', lambda: site.report()['Source']['Heads'][0]['Commit']['ID'] == skipped)
     newest = site.commit('Push again', {'index.cgi': forge.page('v5')})
-    host.until('the cluster sees the third commit', lambda: site.report()['Source']['Heads'][0]['Commit']['ID'] == newest)
+    await_state('the cluster sees the third commit', lambda: site.report()['Source']['Heads'][0]['Commit']['ID'] == newest)
     name = next(one['NodeName'] for one in admin.get('/v1/job/shop.deploy/allocations?namespace=nomad-git') if one['ClientStatus'] == 'running')
     builder = next(one for one in site.machines if one.name == name)
-    host.until('there are three voters', lambda: (admin.get('/v1/operator/autopilot/health') or {}).get('FailureTolerance') == 1, 180)
+    await_state('there are three voters', lambda: (admin.get('/v1/operator/autopilot/health') or {}).get('FailureTolerance') == 1, 180)
     host.until('the builder leads', lambda: admin.run(f'nomad operator raft transfer-leadership -peer-address {builder.ip}:4647')
                and admin.get('/v1/status/leader') == f'{builder.ip}:4647')
     builder.power_off()
@@ -149,7 +150,7 @@ def revert(results: Results, site: Site) -> None:
     version = admin.get('/v1/job/shop?namespace=shop')['Version']
     site.deploy('Regret this', {'index.cgi': forge.page('v6')})
     admin.ok(f'nomad job revert -namespace shop shop {version}')
-    host.until('the commit counts as reverted', lambda: site.branch('main')['State'] == 'reverted')
+    await_state('the commit counts as reverted', lambda: site.branch('main')['State'] == 'reverted')
     host.until('the earlier version answers', lambda: site.visit(SHOP) == (200, 'v5 live tea'))
     admin.ok('nomad git unfollow shop')
     results.equal('what is left of the repository', [admin.get(f'/v1/{path}') for path in (

@@ -6,6 +6,7 @@ from typing import Any
 
 from features.images.pushing import NO_NETWORK, TOKEN, client, on
 from harness import host, registry
+from harness.client import await_state
 from harness.fleet import Fleet, Member, running, submit
 from harness.registry import Proxy, Relay, entry, layer
 from harness.scenario import Results, Scenario
@@ -46,7 +47,7 @@ def kept_images(results: Results) -> None:
                                                                   headers={'Accept': f'{registry.OCI}.index.v1+json'})) as index:
             images[name] = f'{guarded.address}/{name}@{registry.digest(index.read())}'
         serve(api, name, images[name], node)
-    host.until('both images are kept on both nodes', lambda: [[copy['State'] for copy in one['Copies'] or []] for one in kept(api)] == [['complete'] * 2] * 2)
+    await_state('both images are kept on both nodes', lambda: [[copy['State'] for copy in one['Copies'] or []] for one in kept(api)] == [['complete'] * 2] * 2)
     results.equal('the requests for manifests, which are those of one pull',
                   sum('/left/manifests/' in path and 'Authorization' in headers for path, headers in guarded.asked), 2)
     results.equal('the pushed images', api.command('image', 'list'), (0, 'No images\n'))
@@ -54,7 +55,7 @@ def kept_images(results: Results) -> None:
     # Docker has the image, but not for a namespace without the login.
     api.command('namespace', 'apply', 'other')
     serve(api, 'right', images['right'], engine, 'other')
-    host.until('the other namespace is refused', lambda: 'Failed to pull' in str(api.get('/v1/job/right/allocations?namespace=other')))
+    await_state('the other namespace is refused', lambda: 'Failed to pull' in str(api.get('/v1/job/right/allocations?namespace=other')))
     results.equal('the copies of the other namespace', [one for one in kept(api, 'other') if one['Copies']], [])
 
     logins.clear()
@@ -63,10 +64,10 @@ def kept_images(results: Results) -> None:
         host.until(f'{name} runs on the other node', lambda name=name, node=node: runs_on(api, name, node))
         results.check("Using the cluster's copy" in events(api, name), events(api, name))
     serve(api, 'late', images['left'], engine, 'other')
-    host.until('the other namespace fails to pull', lambda: 'Failed to pull' in str(api.get('/v1/job/late/allocations?namespace=other')))
+    await_state('the other namespace fails to pull', lambda: 'Failed to pull' in str(api.get('/v1/job/late/allocations?namespace=other')))
 
     results.equal('the new budget', api.command('image', 'budget', '1KiB')[0], 0)
-    host.until('the images are over the budget', lambda: [one['State'] for one in kept(api)] == ['over-budget'] * 2)
+    await_state('the images are over the budget', lambda: [one['State'] for one in kept(api)] == ['over-budget'] * 2)
 
 
 SCENARIOS = [Scenario('kept-images', [*NEEDS, 'dockerd'], kept_images)]

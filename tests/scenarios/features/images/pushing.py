@@ -11,6 +11,7 @@ import shutil
 from typing import Any
 
 from harness import host, programs, registry
+from harness.client import await_state
 from harness.fleet import Fleet, Member, running, submit
 from harness.registry import Proxy, entry, layer
 from harness.scenario import Results, Scenario
@@ -56,7 +57,7 @@ def push(api: Member, data: bytes, *flags: str) -> tuple[int, str]:
 def client(api: Member, number: int, driver: str = 'docker', settings: str = BUILTIN) -> Member:
     made = Member(f'c{number}', 6000 + 10 * number, NODE.format(
         address=host.ADDRESS, driver=driver, settings=settings, denied='podman' if driver == 'docker' else 'docker'), TOKEN)
-    host.until(f'{made.name} is ready', lambda: any(one['Name'] == made.name and one['Status'] == 'ready' and
+    await_state(f'{made.name} is ready', lambda: any(one['Name'] == made.name and one['Status'] == 'ready' and
                                                     one['Drivers'][driver]['Healthy'] for one in api.get('/v1/nodes') or []))
     return made
 
@@ -154,17 +155,17 @@ def pushed_images(results: Results) -> None:
     stop(api, 'shop')
     lost = nodes.pop(holders(api, 'shop/web:1')[0])
     lost.stop()
-    host.until('the copy is replaced', lambda: holders(api, 'shop/web:1') == sorted(nodes))
-    host.until('those of the earlier images are replaced', lambda: all(
+    await_state('the copy is replaced', lambda: holders(api, 'shop/web:1') == sorted(nodes))
+    await_state('those of the earlier images are replaced', lambda: all(
         copy['NodeName'] != lost.name for image in api.get('/v1/images?namespace=*') for copy in image['Copies']))
     lost.start()
-    host.until('the node is back', lambda: [one['Status'] for one in api.get('/v1/nodes')] == ['ready'] * 3)
+    await_state('the node is back', lambda: [one['Status'] for one in api.get('/v1/nodes')] == ['ready'] * 3)
     host.until('the node that is back has removed its copy', lambda: not blobs(lost))
     api.command('job', 'stop', '-detach', '-purge', 'shop')
     code, said = api.command('cluster', 'remove', min(nodes))
     results.equal(f'the copies when the removal has ended with {code}: {said}', holders(api, 'shop/web:1'), sorted([lost.name, max(nodes)]))
     results.equal('the deletion', api.command('image', 'delete', 'shop/web:1')[0], 0)
-    host.until('all images are collected', lambda: api.get('/v1/images?namespace=*') == [])
+    await_state('all images are collected', lambda: api.get('/v1/images?namespace=*') == [])
 
 
 def look_up(api: Member, token: dict[str, str], node: Member, driver: str, image: str) -> Any:
@@ -186,7 +187,7 @@ def privacy(results: Results, api: Member, nodes: list[tuple[Member, str]], guar
         for name, reference in ((f'tag-{node.name}', ':1'), (f'digest-{node.name}', f'@{digests[node.name]}')):
             submit(api, container(name, 'true', NO_NETWORK, f'{guarded.address}/private{reference}', driver=driver,
                                   top='type = "batch"\nnamespace = "other"', group=ONCE + on(node)))
-            ended = host.until(f'{name} has ended', lambda name=name: [
+            ended = await_state(f'{name} has ended', lambda name=name: [
                 one for one in api.get(f'/v1/job/{name}/allocations?namespace=other') if one['ClientStatus'] in ('complete', 'failed')])
             results.check('Failed to pull' in str(ended), f'{name} of another namespace: {ended}')
     usual, guarded.fault = guarded.fault, lambda asked: asked.answer(503)
@@ -222,7 +223,7 @@ def logins(results: Results, api: Member, nodes: list[tuple[Member, str]]) -> No
     for name in ('private', 'later'):
         submit(api, container('site', 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{guarded.address}/{name}:1',
                               group=on(nodes[0][0]) + 'update { min_healthy_time = "1ms" }'))
-        host.until('the update has ended', lambda: api.get('/v1/job/site/deployment') and api.get('/v1/job/site')['Stable'])
+        await_state('the update has ended', lambda: api.get('/v1/job/site/deployment') and api.get('/v1/job/site')['Stable'])
     results.equal('the pulls by tasks, after a prefetch', events(api, 'site').count('Downloading image'), 0)
     stop(api, 'site')
     results.equal('the logout', api.command('registry', 'logout', guarded.address)[0], 0)
@@ -241,13 +242,13 @@ def expired_login(results: Results) -> None:
     api.command('registry', 'login', '-u', 'me', '-p', 'expired', address)
     for node in nodes:
         submit(api, container(node.name, 'trap exit TERM; sleep 1000 & wait', NO_NETWORK, f'{address}/private:1', group=on(node)))
-        problem = host.until('the pull has failed', lambda node=node: (api.get(f'/v1/job/{node.name}/health') or {}).get('Problem'))
+        problem = await_state('the pull has failed', lambda node=node: (api.get(f'/v1/job/{node.name}/health') or {}).get('Problem'))
         results.check(problem['Cause'] == 'login_refused' and 'has expired' in problem['Detail'], str(problem))
         results.check(f'nomad registry login {address}' in problem['Remedy'], str(problem))
     api.command('registry', 'login', '-u', 'me', '-p', 'renewed', address)
     for node in nodes:
         api.command('job', 'eval', '-force-reschedule', '-detach', node.name)
-        host.until('the remedy has helped', lambda node=node: 'running' in [one['ClientStatus'] for one in api.allocations(node.name)])
+        await_state('the remedy has helped', lambda node=node: 'running' in [one['ClientStatus'] for one in api.allocations(node.name)])
         stop(api, node.name)
 
 

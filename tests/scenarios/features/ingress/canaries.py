@@ -5,6 +5,7 @@ import json
 from features.ingress.visitors import NEEDS, curl, start, tags
 from features.network import tunnels
 from harness import acme, host
+from harness.client import await_state
 from harness.machines import Machine
 from harness.scenario import Results, Scenario
 
@@ -41,7 +42,7 @@ def canaries(results: Results) -> None:
     one, _ = start()
     one.write(f'{acme.TOOLS}/status_app.py', APP)
     results.equal('the first release', release(one, '200 first', ['canary'])[0], 0)
-    host.until('the proxy is ready', lambda: one.get('/v1/ingress')['ProxiesReady'] == 1)
+    await_state('the proxy is ready', lambda: one.get('/v1/ingress')['ProxiesReady'] == 1)
     code, said = release(one, '200 second', ['canary'])
     results.equal(f'a good canary without a route: {said}', (code, one.get('/v1/job/shop/ingress')['Releases'][0]['Warnings']), (0, None))
     host.until('the second release serves', lambda: curl(one.ip, 'https://shop/') == '200 second')

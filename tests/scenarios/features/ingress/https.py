@@ -5,6 +5,7 @@ import re
 
 from features.network import tunnels
 from harness import acme, host, programs
+from harness.client import await_state
 from harness.fleet import Fleet, job, site, submit
 from harness.machines import SWITCH, Machine, plug_in_switch, recovery_key
 from harness.scenario import Results, Scenario
@@ -113,7 +114,7 @@ def mistakes(results: Results) -> None:
     one.ok(f'nomad ingress enable -detach -no-acme {acme.LOCAL_PROGRAMS}')
     await_cause('-namespace nomad-ingress proxy', 'job first in namespace default has port 80')
     one.ok('nomad job stop -purge first')
-    host.until('the proxy runs', lambda: (one.get('/v1/ingress') or {}).get('ProxiesReady'))
+    await_state('the proxy runs', lambda: (one.get('/v1/ingress') or {}).get('ProxiesReady'))
     for text in (job_on('second', public), job_on('shop', 'mode = "cluster"', '81'), job_on('right', 'mode = "cluster"', '8080'),
                  job_on('bridged', 'mode = "bridge"\nport "http" { to = 81 }', 'http')):
         one.write('job.hcl', text)
@@ -178,7 +179,7 @@ def certificates(results: Results) -> None:
     results.check(bool(ca.serial(two.ip, 'own.example.org')), 'the own certificate is lost')
     results.equal('the certificates that the CA has issued', ca.issued(), 2)
     two.ok('nomad ingress cert remove own.example.org')
-    host.until('the own certificate is gone', lambda: not acme.certificates(two)['own.example.org']['Own'])
+    await_state('the own certificate is gone', lambda: not acme.certificates(two)['own.example.org']['Own'])
 
 
 def images(results: Results) -> None:

@@ -3,6 +3,7 @@
 from features.ingress.visitors import NEEDS, block, curl, route_problems, run, start
 from features.network import tunnels
 from harness import acme, host
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 
 BREAKING = {'missing': 'requests_not_found', 'loops': 'redirect_loop', 'cut': 'answers_broken', 'slow': 'requests_slow',
@@ -27,7 +28,7 @@ def pasts(results: Results) -> None:
     def requests(name: str) -> dict[str, int]:
         routes = one.get('/v1/usage?only_routes=true&since=1h')['Routes'] or []
         return next((route['Traffic'] for route in routes if route['Route']['URL'] == f'http://{name}'), {'Requests': 0})
-    host.until('all sites have a past', lambda: all(requests(name)['Requests'] >= 15 for name in sites))
+    await_state('all sites have a past', lambda: all(requests(name)['Requests'] >= 15 for name in sites))
     for name in BREAKING:
         one.write(f'{acme.TOOLS}/{name}', name)
     visit(['checkout/checkout?token=hunter2'], 10)
@@ -35,7 +36,7 @@ def pasts(results: Results) -> None:
     one.ok('nomad job scale -detach stopped 0')
 
     wanted = BREAKING | UNROUTED
-    found = host.until('all faults are problems', lambda: (now := route_problems(one)) and all(
+    found = await_state('all faults are problems', lambda: (now := route_problems(one)) and all(
         now.get(name, {}).get('Cause') == cause for name, cause in wanted.items()) and now, 120)
     results.equal('the jobs with a problem', set(found), set(wanted))
     for name, key, text in (('checkout', 'Detail', 'requests for /checkout get'), ('loops', 'Detail', 'in a loop'),
@@ -46,13 +47,13 @@ def pasts(results: Results) -> None:
     for text in ('were redirected in a loop', 'broke off', 'the URL had no route'):
         results.check(text in status, f'{text} is not in {status}')
     counted = requests('cut').get('Broken', 0)
-    host.until('a site without any whole answer is still counted', lambda: requests('cut').get('Broken', 0) > counted)
+    await_state('a site without any whole answer is still counted', lambda: requests('cut').get('Broken', 0) > counted)
 
     one.crash()
     one.set_up('nomad cluster init')
     tunnels.await_nodes(one, 1)
     before = requests('missing')['Requests']
-    host.until('the new leader has had samples', lambda: requests('missing')['Requests'] >= before + 20)
+    await_state('the new leader has had samples', lambda: requests('missing')['Requests'] >= before + 20)
     results.equal('the problems after a restart', {name: problem['Since'] for name, problem in route_problems(one).items()},
                   {name: problem['Since'] for name, problem in found.items()})
 
@@ -60,7 +61,7 @@ def pasts(results: Results) -> None:
         one.write(f'{acme.TOOLS}/{name}', '')
     for name in UNROUTED:
         one.ok(found[name]['Remedy'].rsplit(': ', 1)[1])
-    host.until('the problems end with their causes', lambda: not route_problems(one), 120)
+    await_state('the problems end with their causes', lambda: not route_problems(one), 120)
 
 
 SCENARIOS = [Scenario('visitors-pasts', NEEDS, pasts)]

@@ -11,6 +11,7 @@ import sys
 
 from features.ingress.https import served
 from harness import acme, host, programs, registry
+from harness.client import await_state
 from harness.fleet import Fleet, Member, job, submit
 from harness.machines import plug_in_switch
 from harness.scenario import Results, Scenario
@@ -109,7 +110,7 @@ def without_registry(engine: str, results: Results) -> None:
     submit(api, served('plain', PLAIN))
     host.until('the proxy serves although the registry lacks lego', lambda: status() == 200, 300)
     push('lego')
-    host.until('the node has lego', lambda: '/lego:1' in kept(), 400)
+    await_state('the node has lego', lambda: '/lego:1' in kept(), 400)
     front.fault = lambda asked: asked.answer(503)
     await_collection('unused')
     api.stop()

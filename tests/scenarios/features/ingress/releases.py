@@ -5,6 +5,7 @@ import shutil
 from features.ingress.visitors import NEEDS, block, curl, route_problems, start
 from features.network import tunnels
 from harness import acme, host, programs
+from harness.client import await_state
 from harness.machines import Machine
 from harness.scenario import Results, Scenario
 
@@ -32,12 +33,12 @@ def releases(results: Results) -> None:
     one, _ = start()
     shutil.copy(programs.ROOT / 'tests/scenarios/jobs/broken_page_app.py', one.home / 'etc/tools')
     results.equal('the first release', release(one, '/none')[0], 0)
-    host.until('the proxy is ready', lambda: one.get('/v1/ingress')['ProxiesReady'] == 1)
+    await_state('the proxy is ready', lambda: one.get('/v1/ingress')['ProxiesReady'] == 1)
 
     code, said = release(one, '/gone')
     results.check(code == 0 and 'answers worse: GET shop/gone gets 404' in said, f'a new 404 ends with {code}: {said}')
     results.check('GET shop/ ' not in said, f'the stream behind a cookie is a fault: {said}')
-    host.until('the new 404 is a problem', lambda: 'shop' in route_problems(one))
+    await_state('the new 404 is a problem', lambda: 'shop' in route_problems(one))
     results.equal('its cause', route_problems(one)['shop']['Cause'], 'requests_not_found')
 
     host.start('visitor', 'sh', '-c',

@@ -2,6 +2,7 @@
 """`why` follows a failing route to the output of its instance."""
 from features.ingress import visitors
 from harness import acme, host
+from harness.client import await_state
 from harness.scenario import Results, Scenario
 
 APP = """import http.server, sys
@@ -17,7 +18,7 @@ def changed_password(results: Results) -> None:
     one.write(f'{acme.TOOLS}/refused.py', APP)
     visitors.run(one, 'shop', script=f'exec python3 {acme.TOOLS}/refused.py')
     host.start('visitor', 'sh', '-c', f"while sleep 0.5; do curl --noproxy '*' -so /dev/null --connect-to ::{one.ip}: http://shop; done")
-    problem = host.until('the route has a problem', lambda: visitors.route_problems(one).get('shop'), 150)
+    problem = await_state('the route has a problem', lambda: visitors.route_problems(one).get('shop'), 150)
     for command in ('why', 'why shop'):
         said = one.ok(f'nomad {command}')
         results.check('| password authentication failed' in said and problem['Remedy'] in said, f'{command} says: {said}')

@@ -9,6 +9,7 @@ import time
 from features.ingress.https import lone_machine
 from features.network import tunnels
 from harness import acme, host
+from harness.client import await_state
 from harness.fleet import job
 from harness.machines import SWITCH, Machine
 from harness.scenario import Results, Scenario
@@ -66,14 +67,14 @@ def update(results: Results) -> None:
     began = time.monotonic()
     one.ok(IN_TASKS.format('touch open'))
     # The requests outlast shutdown_delay and the usual draining, but never the 30 s that they may take.
-    host.until('the old instances are to stop', lambda: stopping() == len(MODES) or time.monotonic() > began + 8)
+    await_state('the old instances are to stop', lambda: stopping() == len(MODES) or time.monotonic() > began + 8)
     time.sleep(max(0, min(12, began + 20 - time.monotonic())))
     one.ok(IN_TASKS.format('touch answer'))
     results.equal('the requests in flight', [visitor.getresponse().read() for visitor in visitors], [b'late'] * len(MODES))
     host.until('the new version answers', lambda: stopping() == len(MODES) and pages() == [2, 2, 2])
 
     one.ok(IN_TASKS.format('rm -f open'))
-    host.until('the ports that have closed are problems', lambda: causes(one).count('port_closed') == len(MODES))
+    await_state('the ports that have closed are problems', lambda: causes(one).count('port_closed') == len(MODES))
 
 
 def answer_queries(server: socket.socket) -> None:
@@ -91,7 +92,7 @@ def machine(results: Results) -> None:
         ct state vmap { established : accept, invalid : drop }\niif lo accept\nmeta l4proto { icmp, udp } accept\ntcp dport { 22, 4646-4648 } accept\n}\n}\n""")
     one.ok('nft -f rules')
     both = {'ports_blocked', 'resolver_down'}
-    host.until('both are problems', lambda: both <= set(causes(one)))
+    await_state('both are problems', lambda: both <= set(causes(one)))
     said = ' '.join(one.ok('nomad why').split())
     results.check('table inet own admits no visitor to TCP ports 80, 443' in said and f'no answer from {SWITCH}' in said, said)
     results.check(bool(re.search('Machines have problems: .* more', one.ok('nomad status'))), 'status does not name the problems')
@@ -100,7 +101,7 @@ def machine(results: Results) -> None:
     server.bind((SWITCH, 53))
     threading.Thread(target=answer_queries, args=(server,), daemon=True).start()
     one.ok('nft add rule inet own input ip saddr 192.0.2.0/24 tcp dport 443 accept')
-    host.until('the problems have ended', lambda: not (both | {'unknown'}) & set(causes(one)))
+    await_state('the problems have ended', lambda: not (both | {'unknown'}) & set(causes(one)))
     one.ok('nft delete table inet own; iptables -A INPUT -i lo -j ACCEPT; iptables -A INPUT -p tcp -m multiport --dports 80,443 -j REJECT')
     host.until('iptables is named', lambda: 'chain INPUT of iptables' in ' '.join(one.run('nomad why')[1].split()))
 

@@ -13,6 +13,7 @@ from typing import Any
 from features.ingress.https import GUEST, lone_machine
 from features.network import tunnels
 from harness import acme, host, programs
+from harness.client import await_state
 from harness.machines import SWITCH, Machine, join_command
 from harness.scenario import Results, Scenario
 
@@ -79,14 +80,14 @@ def health(results: Results) -> None:
             -u name:hunter2 --connect-to ::{one.ip}: 'http://{url}?token=hunter2'; done""")
     wanted = {'fails': 'requests_failing', 'hangs': 'requests_hanging', 'replicas': 'replica_failing', 'ends': 'route_unserved',
               'misspelt': 'route_closed', 'rejected': 'route_closed'}
-    found = host.until('all faults are problems', lambda: (now := route_problems(one)) and all(
+    found = await_state('all faults are problems', lambda: (now := route_problems(one)) and all(
         now.get(name, {}).get('Cause') == cause for name, cause in wanted.items()) and now, 150)
     results.equal('the jobs with a problem', set(found), set(wanted))
     one.write(f'{acme.TOOLS}/starts', '')
     one.write(f'{acme.TOOLS}/fails', '')
     for name, text in (('replicas', 'replicas.g[1]'), ('misspelt', '"logn"'), ('rejected', '192.0.2.0/33')):
         results.check(text in found[name]['Detail'], f'the problem of {name}: {found[name]}')
-    host.until('the job is not healthy', lambda: one.get('/v1/job/hangs/health')['Health'] == 'degraded')
+    await_state('the job is not healthy', lambda: one.get('/v1/job/hangs/health')['Health'] == 'degraded')
     status = one.ok('nomad ingress status')
     for pattern in (r'http://quiet .* routed', r'http://ends .* no instance', r'//misspelt .* closed', r'http://scanned +scanned +(\d+) +[1-9]'):
         results.check(bool(re.search(pattern, status)), f'{pattern} is not in {status}')
@@ -96,7 +97,7 @@ def health(results: Results) -> None:
     logs = one.ok('nomad ingress logs scanned')
     results.check(f'{SWITCH} GET scanned/admin.php 404' in logs and 'fails' not in logs, f'ingress logs prints {logs}')
     results.equal('the logs with a secret', one.run('grep -rlE "hunter2|bmFtZTpo" /var/lib/nomad/alloc/*/alloc/logs')[1], '')
-    host.until('the problem ends with its cause', lambda: 'fails' not in route_problems(one), 150)
+    await_state('the problem ends with its cause', lambda: 'fails' not in route_problems(one), 150)
 
 
 def aliases(header: str, marks: str = '-_.') -> list[str]:

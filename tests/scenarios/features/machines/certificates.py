@@ -4,6 +4,7 @@ import json
 
 from features.machines.cluster import tolerate_pauses
 from harness import host
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch, recovery_key
 from harness.scenario import Results, Scenario
 
@@ -43,7 +44,7 @@ def names_and_contexts(results: Results) -> None:
     results.check(two.ip in one.ok('nomad context list'), 'the context has not learned of the second server')
 
     # The servers' certificates end, and one server gets another name.
-    host.until('both vote', lambda: voters(one) == 2)
+    await_state('both vote', lambda: voters(one) == 2)
     for server in (one, two):
         server.crash()
         server.ok(f"""cd {TLS}; openssl x509 -x509toreq -in agent.pem -signkey agent-key.pem -copy_extensions copyall |
@@ -64,7 +65,7 @@ def rotation(results: Results) -> None:
         server.set_up(join_command(printed, 'server').replace('join', 'join -no-client', 1))
     client.set_up(join_command(printed, 'client'))
     one.ok('nomad var put -out none kept word=hush')
-    host.until('all vote', lambda: voters(one) == 3)
+    await_state('all vote', lambda: voters(one) == 3)
     known = {path: gone.ok(f'cat {path}') for path in (f'{TLS}/ca.pem', f'{TLS}/ca-key.pem', f'{DATA}/serf.keyring', f'{DATA}/secrets.keyring')}
     gone.ok(f'cp -r {TLS} stolen')
     one.ok('nomad cluster remove gone')

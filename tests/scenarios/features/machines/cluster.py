@@ -9,6 +9,7 @@ from typing import Any
 
 from harness import host, programs
 from harness.agent import JOBS
+from harness.client import await_state
 from harness.machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
 from harness.scenario import Results, Scenario
 
@@ -56,14 +57,14 @@ def five_hosts(results: Results) -> None:
     results.equal("a client's secrets", four.ok('ls /etc/nomad.d/tls /var/lib/nomad | grep -c "ca-key\\|^server" || true').strip(), '0')
     results.check('ott=' in one.ok('nomad ui -show-url'), '`nomad ui` does not sign in')
     results.check('403' in two.run('nomad status')[1], 'a joined machine has a token')
-    host.until('all servers vote', lambda: voters(one) == ['one', 'three', 'two'])
+    await_state('all servers vote', lambda: voters(one) == ['one', 'three', 'two'])
     found = findings(one)
     results.equal('the checks that fail', [check for check, verdict in found.items() if verdict == 'failure'], [])
     results.equal('the verdict on ports', found['ports'], 'ok')
     three.ok('iptables -A INPUT -p tcp --syn --dport 4648 -j REJECT')
     results.equal('the verdict on a closed port', findings(one)['ports'], 'failure')
     three.ok('iptables -F')
-    host.until('both allocations are reported', lambda: len(running(one)) == 2)
+    await_state('both allocations are reported', lambda: len(running(one)) == 2)
     processes, allocations = page_processes(), running(one)
 
     # The first server loses its disk, and joins again.
@@ -98,7 +99,7 @@ def five_hosts(results: Results) -> None:
 
     # Machines are removed.
     seven.set_up(join_command(printed, 'server'))
-    host.until('the new server votes', lambda: voters(six) == ['seven', 'six'])
+    await_state('the new server votes', lambda: voters(six) == ['seven', 'six'])
     six.ok('nomad cluster remove five; nomad cluster remove six')
     results.equal('the voters', voters(six), ['seven'])
     results.equal('where the job runs', running(six), {'four': allocations['four']})

@@ -10,6 +10,7 @@ from features.volumes.backups import S3_KEYS, block
 from features.volumes.database import cut_power
 from features.volumes.volumes import SPECIFICATION
 from harness import host, programs
+from harness.client import await_state
 from harness.machines import SWITCH, Machine, join_command, plug_in_switch, recovery_key
 from harness.scenario import Results, Scenario
 from kernel.containers import NEEDS, container
@@ -42,7 +43,7 @@ def back_up(machine: Machine) -> str:
 
 
 def await_nodes(machine: Machine, *expected: str) -> None:
-    host.until(f'the nodes are {expected}', lambda: sorted(
+    await_state(f'the nodes are {expected}', lambda: sorted(
         f'{one["Name"]} {one["Status"]}' for one in machine.get('/v1/nodes') or []) == list(expected))
 
 
@@ -130,7 +131,7 @@ def directory(results: Results) -> None:
     layer.write_bytes(b'!' + whole[1:])
     code, said = one.run('nomad cluster backup -now')
     results.check(code == 1 and 'shop/web:1' in said and 'does not match' in said, said)
-    host.until('the failure is a problem', lambda: 'pushed images' in json.dumps(one.get('/v1/problems')))
+    await_state('the failure is a problem', lambda: 'pushed images' in json.dumps(one.get('/v1/problems')))
     layer.write_bytes(whole)
     back_up(one)
     first = set(place.rglob('blob-*'))
@@ -153,7 +154,7 @@ def directory(results: Results) -> None:
     results.check('skipping the damaged' in printed, printed)
     host.until('the next command is named', lambda: 'nomad volume restore -lost' in (host.WORK / 'two.log').read_text())
     await_shop(two, 'two')
-    host.until('the copy is complete', lambda: any(
+    await_state('the copy is complete', lambda: any(
         (copy['NodeName'], copy['State']) == ('two', 'complete') for copy in two.get('/v1/image?name=shop/web:1')['Copies']))
     results.equal('the place of the next backup', pathlib.Path(back_up(two)).parent, moved)
     cut_power(two)

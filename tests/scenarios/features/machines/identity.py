@@ -5,6 +5,7 @@ from typing import Any
 
 from features.machines.cluster import voters
 from harness import fleet, host, programs
+from harness.client import await_state
 from harness.machines import Machine, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -57,7 +58,7 @@ def bound_certificate(results: Results) -> None:
 
     def members() -> dict[str, str]:
         return {member['Name']: member['NodeID'] for member in one.get('/v1/cluster/members')}
-    host.until('both nodes are there', lambda: len(nodes()) == 2)
+    await_state('both nodes are there', lambda: len(nodes()) == 2)
     results.equal('the nodes of the members', members(), {name: node['ID'] for name, node in nodes().items()})
     results.equal('the pool', nodes()['two']['NodePool'], 'edge')
     node = nodes()['two']['ID']
@@ -70,7 +71,7 @@ def bound_certificate(results: Results) -> None:
     agent.wait()
     two.write('/etc/nomad.d/z.hcl', 'name = "web"')
     host.start('two', *two.words('exec nomad agent -config /etc/nomad.d'))
-    host.until('the member has the new name', lambda: members().get('web') == node)
+    await_state('the member has the new name', lambda: members().get('web') == node)
 
     three.ok(f'cp -a {two.home}/etc/nomad.d /etc; sed -i s/{two.ip}/{three.ip}/ /etc/nomad.d/*.hcl')
     host.start('three', *three.words('exec nomad agent -config /etc/nomad.d'))
@@ -89,7 +90,7 @@ def mixed_releases(results: Results) -> None:
     one.set_up(old + 'nomad cluster init')
     two.set_up(one.ok('nomad cluster ticket -server'))
     two.ok(f'nomad context set -token {one.token()}')
-    host.until('both servers vote', lambda: voters(one) == ['one', 'two'])
+    await_state('both servers vote', lambda: voters(one) == ['one', 'two'])
 
     def enroll(follower: Machine, client: Machine, release: str) -> None:
         client.set_up(release + follower.ok('nomad cluster ticket -uses 1'))  # a ticket names its own server first
@@ -112,7 +113,7 @@ def mixed_releases(results: Results) -> None:
     one.set_up('nomad cluster init')
     nodes = host.until('all nodes are listed', lambda: {node['Name']: node['ID'] for node in two.get('/v1/nodes') or []})
     results.equal('the nodes', sorted(nodes), ['four', 'one', 'three', 'two'])
-    host.until('all members are bound', lambda: {member['Name']: member['NodeID'] for member in two.get('/v1/cluster/members') or []} == nodes)
+    await_state('all members are bound', lambda: {member['Name']: member['NodeID'] for member in two.get('/v1/cluster/members') or []} == nodes)
 
 
 def names_like_ids(results: Results) -> None:
@@ -122,7 +123,7 @@ def names_like_ids(results: Results) -> None:
         fleet.Member(name, 6000 + 10 * number, fleet.CLIENT.format(
             servers=json.dumps([f'{host.ADDRESS}:5001']), docker=host.DOCKER, first=30000, last=30999, no_docker=',docker').replace(
                 'client {', f'client {{\nnode_id = "db{number}00000-0000-4000-8000-000000000000"'), '')
-    host.until('both nodes are ready', lambda: [node['Status'] for node in api.get('/v1/nodes')] == ['ready'] * 2)
+    await_state('both nodes are ready', lambda: [node['Status'] for node in api.get('/v1/nodes')] == ['ready'] * 2)
 
     def ineligible() -> list[str]:
         return sorted(node['Name'] for node in api.get('/v1/nodes') if node['SchedulingEligibility'] == 'ineligible')

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from features.machines.cluster import tolerate_pauses
 from harness import host, programs
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch, recovery_key
 from harness.scenario import Results, Scenario
 
@@ -133,12 +134,12 @@ def look_up_service(reader: Reader) -> None:
     one = reader.machines['one']
     one.write('web.nomad', WEB_JOB)
     one.ok('nomad job run web.nomad')
-    instance = host.until('the service is registered', lambda: one.get('/v1/service/web'))[0]
+    instance = await_state('the service is registered', lambda: one.get('/v1/service/web'))[0]
     by_address, by_record = re.findall(r'^    \$ (dig .*)$', section('reference/services.md', 'DNS'), re.M)[:2]
     reader.results.equal(by_address, one.ok(by_address).strip(), instance['Address'])
     reader.results.equal(by_record, one.ok(by_record).split()[:3], ['1', '1', str(instance['Port'])])
     one.ok('nomad job stop web')
-    host.until('the tasks have ended', lambda: all(
+    await_state('the tasks have ended', lambda: all(
         allocation['ClientStatus'] == 'complete' for allocation in one.get('/v1/allocations?namespace=*')))
 
 
@@ -207,8 +208,8 @@ def configure(machine: Machine, servers: int, *roles: str) -> None:
 
 def fill(machine: Machine, clients: int) -> None:
     """Stores a variable, when the cluster has a leader and its clients."""
-    host.until('there is a leader', lambda: machine.get('/v1/status/leader'))
-    host.until('the nodes are ready', lambda: [node['Status'] for node in machine.get('/v1/nodes') or []] == ['ready'] * clients)
+    await_state('there is a leader', lambda: machine.get('/v1/status/leader'))
+    await_state('the nodes are ready', lambda: [node['Status'] for node in machine.get('/v1/nodes') or []] == ['ready'] * clients)
     machine.ok('nomad var put -out none kept word=hush')
 
 
@@ -219,7 +220,7 @@ def check_recovered(results: Results, machine: Machine, *clients: str) -> None:
     for name in clients:
         machine.write('new.nomad', NEW_JOB.replace('NAME', name))
         machine.ok('nomad job run -detach new.nomad')
-        host.until(f'{name} runs new work', lambda name=name: [
+        await_state(f'{name} runs new work', lambda name=name: [
             one for one in machine.get(f'/v1/job/on-{name}/allocations') or [] if one['ClientStatus'] == 'complete'])
         results.passed += 1
 
@@ -334,7 +335,7 @@ def lose_majority(*more: str) -> tuple[dict[str, Machine], str]:
     machines['worker'].set_up(join_command(printed, 'client'))
     fill(one, 3)
     two.ok(f'nomad context set -token {one.token()}')
-    host.until('both servers vote', lambda: voters(two) == 2)
+    await_state('both servers vote', lambda: voters(two) == 2)
     host.until('two has the variable and its key', lambda: 'hush' in two.run('nomad var get kept')[1])
     one.crash()
     return machines, recovery_key(printed)
@@ -349,7 +350,7 @@ def most_servers_lost(results: Results) -> None:
     reader.follow(section('guides/backups.md', 'Restoring the servers', '###'))
     two.set_up(f'nomad cluster join -server {reader.values["<ticket>"]}')  # within a second of its revocation
     check_recovered(results, four, 'worker')
-    host.until('the remaining server votes again', lambda: voters(four) == 2)
+    await_state('the remaining server votes again', lambda: voters(four) == 2)
 
 
 def joining_again(results: Results) -> None:

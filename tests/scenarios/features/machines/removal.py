@@ -4,6 +4,7 @@ import signal
 
 from features.machines.cluster import tolerate_pauses, voters
 from harness import host, programs
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -54,7 +55,7 @@ def client_with_volume(results: Results) -> None:
     two.set_up(join)
     one.write('volume.hcl', 'type = "host"\nname = "ledger"\nplugin_id = "mkdir"\n')
     one.write('books.hcl', BOOKS)
-    host.until('the client is ready', lambda: nodes(one) == {'two': 'ready'})
+    await_state('the client is ready', lambda: nodes(one) == {'two': 'ready'})
     one.ok('nomad volume create volume.hcl; nomad job run -detach books.hcl')
     host.until('the job runs', lambda: sleeps(7001) == 1)
     two.ok('for volume in /var/lib/nomad/host_volumes/*; do echo 42 >$volume/sum; done')
@@ -101,7 +102,7 @@ def leader(results: Results) -> None:
     one.write('slow.hcl', SLOW)
     one.ok('nomad job run -detach slow.hcl')
     host.until('the job runs', lambda: sleeps(7002) == 2)
-    host.until('both servers vote', lambda: voters(one) == ['one', 'two'])
+    await_state('both servers vote', lambda: voters(one) == ['one', 'two'])
     command = host.start('remove', *one.words('exec nomad cluster remove one'))
     host.until('the drain has begun', lambda: any(node['SchedulingEligibility'] == 'ineligible' for node in two.get('/v1/nodes') or []))
     command.send_signal(signal.SIGKILL)
@@ -110,7 +111,7 @@ def leader(results: Results) -> None:
     results.equal('the members', [member['Name'] for member in two.get('/v1/cluster/members')], ['two'])
     results.check('one is removed' in two.ok('nomad cluster remove one'), 'the command cannot be repeated')
     one.set_up(join_command(two.ok('nomad cluster ticket -server'), 'server'))
-    host.until('the removed server votes again', lambda: voters(two) == ['one', 'two'])
+    await_state('the removed server votes again', lambda: voters(two) == ['one', 'two'])
     two.ok('nomad job stop slow')
     host.until('the tasks have ended', lambda: sleeps(7002) == 0)
 
@@ -127,7 +128,7 @@ def expired(results: Results) -> None:
     three.crash()
     for server in (two, Machine('four', 4)):
         server.set_up(join_command(printed, 'server'))
-    host.until('all servers vote', lambda: len(voters(one)) == 3)
+    await_state('all servers vote', lambda: len(voters(one)) == 3)
     two.crash()
     # A server may have renewed its certificate by its own settings, for much longer.
     two.ok("""cd /etc/nomad.d/tls; openssl x509 -in agent.pem -x509toreq -key agent-key.pem -copy_extensions copy -out ~/request
@@ -167,7 +168,7 @@ def last_release(results: Results) -> None:
     two.set_up(join_command(printed, 'server'))
     three.set_up(join_command(printed, 'client'))
     two.ok(f'nomad context set -token {one.token()}')
-    host.until('both servers vote', lambda: voters(one) == ['one', 'two'])
+    await_state('both servers vote', lambda: voters(one) == ['one', 'two'])
     said = one.ok('nomad cluster remove three')
     results.check('certificate is refused' in said, f'through a server of the last release: {said}')
     results.check('certificate is refused' in two.ok('nomad cluster remove one'), 'the old leader is not removed')

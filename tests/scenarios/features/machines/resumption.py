@@ -8,6 +8,7 @@ from typing import Any
 
 from features.machines.certificates import TLS, voters
 from harness import host
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -54,7 +55,7 @@ def cluster(servers: int) -> tuple[list[Machine], Machine, str]:
     for server in made[1:]:
         server.set_up(join_command(printed, 'server').replace('join', 'join -no-client', 1))
     client.set_up(join_command(printed, 'client'))
-    host.until('all vote', lambda: voters(made[0]) == servers)
+    await_state('all vote', lambda: voters(made[0]) == servers)
     return made, client, made[0].ok(f'cat {TLS}/ca.pem')
 
 
@@ -82,7 +83,7 @@ def across_servers(results: Results) -> None:
     host.until('the client has resumed', lambda: any(counted(two, server, 'nomad_rpc_tls_resumed_handshakes') for server in (two, three)))
     host.until('connections are counted', lambda: counted(two, two, 'nomad_nomad_rpc_accept_conn') > 0)
     two.ok(f'nomad context set -token {one.token()}')
-    host.until('the client is ready', lambda: [node['Status'] for node in two.get('/v1/nodes') or []] == ['ready'])
+    await_state('the client is ready', lambda: [node['Status'] for node in two.get('/v1/nodes') or []] == ['ready'])
     results.check('Reused, TLSv1.3' in (said := openssl(three, '-sess_in session')), said)
 
 
@@ -104,7 +105,7 @@ def refusals(results: Results) -> None:
     # A removed client that comes back with its session learns of the removal.
     def nodes() -> Any:
         return [node['Status'] for node in server.get('/v1/nodes') or []]
-    host.until('the client is ready', lambda: nodes() == ['ready'])
+    await_state('the client is ready', lambda: nodes() == ['ready'])
     kept = Caller(authority, f'{client.home}{TLS}/agent')
     results.equal('the visits before the rotation', [kept.visit(server, RPC) for _ in range(2)], ['full', 'resumed'])
     client.ok('ip link set eth0 down')

@@ -12,6 +12,7 @@ import time
 from features.images.pushing import archive
 from harness import acme, host, programs, registry
 from harness.agent import last_events
+from harness.client import await_state
 from harness.machines import SWITCH, Machine, join_command, plug_in_switch
 from harness.registry import entry, with_parents
 from harness.scenario import Results, Scenario
@@ -100,7 +101,7 @@ def tutorial(results: Results) -> None:
     results.check(database_node(admin) not in places, 'the database has not moved')
     results.equal('the certificates that the CA has issued', ca.issued(), 1)
     admin.ok('nomad compose down; nomad ingress disable')
-    host.until('the tasks have ended', lambda: all(one['ClientStatus'] in ('complete', 'failed') for one in admin.get('/v1/allocations?namespace=*')))
+    await_state('the tasks have ended', lambda: all(one['ClientStatus'] in ('complete', 'failed') for one in admin.get('/v1/allocations?namespace=*')))
 
 
 SCENARIOS = [Scenario('tutorial', [*acme.NEEDS, *containers.NEEDS, 'wireguard-go', 'buildah', 'restic', 'postgres', 'redis-server'],

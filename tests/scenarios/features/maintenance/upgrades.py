@@ -7,6 +7,7 @@ from typing import Any
 
 from features.machines.certificates import voters
 from harness import host, programs
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -65,7 +66,7 @@ def failures(results: Results) -> None:
     three.set_up(join_command(printed, 'server').replace('join', 'join -no-client', 1))
     four.set_up(join_command(printed, 'client').replace('join', 'join -allow-maintenance', 1))
     five.set_up(join_command(printed, 'client'))
-    host.until('all vote', lambda: voters(admin) == 3)
+    await_state('all vote', lambda: voters(admin) == 3)
     admin.write('job.hcl', SLEEPER)
     admin.ok('nomad job run -detach job.hcl')
     host.until('the tasks run', lambda: len(host.shell('pgrep -xf "/bin/sleep 4711" || true').split()) == 3)
@@ -123,7 +124,7 @@ def single_server(results: Results) -> None:
     one.set_up('nomad cluster init')
     one.write('job.hcl', SLEEPER.replace('"exec"', '"raw_exec"').replace('/bin/sleep', '/bin/sh').replace('"4711"', f'"-c", {script}'))
     host.until('the job is registered', lambda: one.run('nomad job run -detach job.hcl')[0] == 0)
-    host.until('the task runs', lambda: [alloc['ClientStatus'] for alloc in one.get('/v1/allocations') or []] == ['running'])
+    await_state('the task runs', lambda: [alloc['ClientStatus'] for alloc in one.get('/v1/allocations') or []] == ['running'])
     first_level = level(one)
     code, said = upgrade(one, '-force -timeout 30s')
     results.check(code == 1 and 'job sleeper has 0 of its 1' in said, f'with a job that has become ill: {said}')

@@ -8,6 +8,7 @@ from typing import Any
 
 from features.network.tunnels import NEEDS, await_nodes
 from harness import host
+from harness.client import await_state
 from harness.fleet import submit
 from harness.machines import SWITCH, Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
@@ -386,7 +387,7 @@ def lost_instance(results: Results) -> None:
     pool = subprocess.Popen([*web.enter, 'python3', '-c', POOLED], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     assert pool.stdout and pool.stdout.readline() == 'open\n'
     b.ok('ip link set eth0 down')
-    host.until('db is lost', lambda: not running(a, 'shop', 'db'))
+    await_state('db is lost', lambda: not running(a, 'shop', 'db'))
     results.equal('a connection to the lost instance', pool.communicate('')[0], 'reset\n')
 
 

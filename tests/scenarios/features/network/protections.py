@@ -12,6 +12,7 @@ from features.ingress import https
 from features.network.names import Instance, group, run, running, two_machines
 from features.network.tunnels import NEEDS
 from harness import acme, host
+from harness.client import await_state
 from harness.fleet import job, submit
 from harness.machines import Machine
 from harness.scenario import Results, Scenario
@@ -62,7 +63,7 @@ def node_ports(results: Results) -> None:
     ports = 'port "taken" { static = 7201 }\nport "used" { static = 8080 }'
     run(one, 'shop', group('web'), group('claim', network=ports, mode='host').replace('{ to = 8080 }', '{}'))
     web, claim = Instance(one, 'shop', 'web'), running(one, 'shop', 'claim')[0]['ID']
-    host.until('the proxy of the taken port is on the node',
+    await_state('the proxy of the taken port is on the node',
                lambda: any(alloc['TaskStates'] for alloc in one.get('/v1/job/tcp-7200/allocations?namespace=nomad-ingress') or []))
     host.until('a group reaches the port of a job', lambda: web.get(f'{one.ip}:8080') == claim)
     gateway = web.run('ip', 'route', 'show', 'default').split()[2]  # the source of the answer
@@ -99,7 +100,7 @@ def missing_rules(results: Results) -> None:
     one.set_up('nomad cluster init')
     host.until('a group without a record is cut off', lambda: re.findall(r'^\w+', db.run('ip', '-br', 'link'), re.M) == ['lo'])
     host.until('the restart is accepted', lambda: one.run(f'nomad alloc restart {web.id}')[0] == 0)
-    host.until('the start is refused', lambda: 'apply the firewall rules' in json.dumps(task_of(one, web.id)))
+    await_state('the start is refused', lambda: 'apply the firewall rules' in json.dumps(task_of(one, web.id)))
     results.equal('the starts of the task', [event['Type'] for event in task_of(one, web.id)['Events']].count('Started'), 1)
 
 

@@ -8,6 +8,7 @@ import time
 from typing import Any
 
 from harness import host, programs
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -165,8 +166,8 @@ def blocked(results: Results) -> None:
 
     def unreachable() -> int:
         return [one['Cause'] for one in a.get('/v1/problems') or []].count('unreachable')
-    host.until('there is a problem', unreachable, 40)
-    host.until('both nodes have it', lambda: unreachable() == 2, 20)
+    await_state('there is a problem', unreachable, 40)
+    await_state('both nodes have it', lambda: unreachable() == 2, 20)
     for command in ('doctor', 'why', 'why a', 'why sites'):
         said = ' '.join(a.run(f'nomad {command}')[1].split())
         results.check(all(f'{one.name} ({one.ip}, UDP port 4649)' in said for one in (a, b)), f'{command} says: {said}')
@@ -227,7 +228,7 @@ def lossy(results: Results) -> None:
         return [one['Summary'] for one in a.get('/v1/problems') or [] if one['Cause'] == 'packet_loss']
     results.equal('the losses of a sound link', losses(), [])
     host.shell("nft add rule ip router faults udp dport 4649 numgen random mod 100 '<' 25 drop")
-    host.until('the link is one problem', lambda: losses() == ['node a loses packets to b in the cluster network'], 150)
+    await_state('the link is one problem', lambda: losses() == ['node a loses packets to b in the cluster network'], 150)
     results.check('node a loses packets to b' in (said := a.ok('nomad network status')), f'the status is {said}')
     host.shell('nft flush chain ip router faults')
     host.until('the loss has ended', lambda: not losses() and 'loses' not in a.ok('nomad network status'), 90)

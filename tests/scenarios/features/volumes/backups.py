@@ -12,6 +12,7 @@ from features.volumes.database import Session, cut_power, mount
 from features.volumes.volumes import SPECIFICATION, facts, folder, homes, places, plant, succeeds
 from harness import fleet, host, programs
 from harness.agent import Agent
+from harness.client import await_state
 from harness.fleet import Fleet, Member
 from harness.machines import SWITCH, Machine, plug_in_switch, recovery_key
 from harness.scenario import Results, Scenario
@@ -118,7 +119,7 @@ def files(results: Results) -> None:
     results.equal('the files and allocations after a damaged backup',
                   (contents(folder(api, 'rows') / 'middle'), len(api.allocations('writer'))), (planted, allocations))
     fails(results, api, 'restic', 'volume', 'backup', 'rows')
-    results.equal('the problems', host.until('there is a problem', lambda: problems(api)), ['volume rows: backups fail'])
+    results.equal('the problems', await_state('there is a problem', lambda: problems(api)), ['volume rows: backups fail'])
 
 
 def quiet(results: Results) -> None:
@@ -221,16 +222,16 @@ def schedule(results: Results) -> None:
     results.equal('the backups and problems', (state(api, 'rows')['Backups'], problems(api)), (good, ['volume rows: backups fail']))
     results.check('3' in state(api, 'rows')['Error'], f'the failure is: {state(api, "rows")["Error"]}')
     code.write_text('0')
-    host.until('the problem is over', lambda: not problems(api))
+    await_state('the problem is over', lambda: not problems(api))
 
     fails(results, api, 'code 4', 'volume', 'restore', 'rows')
-    host.until('the failed restore is a problem', lambda: problems(api) == ['volume rows: its restore did not finish'])
+    await_state('the failed restore is a problem', lambda: problems(api) == ['volume rows: its restore did not finish'])
     back_up(api, 'rows')
-    host.until('the data is accepted', lambda: not problems(api))
+    await_state('the data is accepted', lambda: not problems(api))
     node.process.send_signal(signal.SIGSTOP)
-    host.until('a node that is down makes a problem', lambda: problems(api))
+    await_state('a node that is down makes a problem', lambda: problems(api))
     node.process.send_signal(signal.SIGCONT)
-    host.until('the backups go on', lambda: not problems(api))
+    await_state('the backups go on', lambda: not problems(api))
 
 
 def guards(results: Results) -> None:

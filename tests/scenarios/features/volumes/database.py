@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from harness import fleet, host, programs
+from harness.client import await_state
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
 
@@ -161,7 +162,7 @@ def set_up_cluster() -> list[Machine]:
         machine.ok(f'nomad context set -address https://localhost:4646 -token {machines[0].token()}')
         host.until(f'{machine.name} has its volumes',
                    lambda machine=machine: (machine.get(f'/v1/node/{node_ids(machine).get(machine.name)}') or {}).get('HostVolumes'))
-    host.until('all servers vote', lambda: sum(one['Voter'] for one in raft_servers(machines[0])) == 3)
+    await_state('all servers vote', lambda: sum(one['Voter'] for one in raft_servers(machines[0])) == 3)
     return machines
 
 
@@ -237,13 +238,13 @@ def hand_over(results: Results) -> None:
     drain = cluster.follow('node', 'drain', '-enable', '-yes', source)
     host.until('the drain says what it waits for', lambda: 'but no replacement' in (host.WORK / 'followed.log').read_text())
     api.command('node', 'eligibility', '-enable', target)
-    host.until('the failure is reported', lambda: 'nested too deeply' in json.dumps(api.allocations('db')))
+    await_state('the failure is reported', lambda: 'nested too deeply' in json.dumps(api.allocations('db')))
     host.until('the copy has failed again', lambda: (host.WORK / 'c1.log').read_text().count('cannot migrate') >= 2)
     results.equal('the exit code of the drain while the copy fails', drain.poll(), None)
 
     # The replacement is lost before it has the data, and its own replacement is placed on the same node.
     cluster.clients[1].process.kill()
-    host.until('it is lost', lambda: any(one['ClientStatus'] == 'lost' for one in api.allocations('db')))
+    await_state('it is lost', lambda: any(one['ClientStatus'] == 'lost' for one in api.allocations('db')))
     shutil.rmtree(deep)
     cluster.clients[1].start()
     results.equal('the exit code of the drain', drain.wait(60), 0)

@@ -16,6 +16,7 @@ from features.volumes.database import Refused, Session, mount
 from features.volumes.volume_copies import Writer, lines, node_of
 from features.volumes.volumes import SPECIFICATION, folder, homes, succeeds
 from harness import fleet, host, programs, registry
+from harness.client import await_state
 from harness.fleet import Fleet, Member
 from harness.scenario import Results, Scenario
 from kernel import containers
@@ -89,7 +90,7 @@ def dropped_table(results: Results) -> None:
     succeeds(api, *undo[1].split())
     results.equal('the tables after undoing the restore', tables(), [b'later'])
 
-    host.until('the standby has the undeleted data', lambda: standby.status(api).get('State') == 'current')
+    await_state('the standby has the undeleted data', lambda: standby.status(api).get('State') == 'current')
     succeeds(api, 'volume', 'failover', 'rows')
     succeeds(api, 'volume', 'restore', 'rows', '-at', moment)
     results.equal('the node after a failover and a restore', homes(api)['rows'], second.name)
@@ -147,7 +148,7 @@ def kinds(results: Results) -> None:
     next_moment(first)
     newest = snapshots_on(first)[-1]
     host.shell(f'cat /dev/zero >{standby.disk_of(first.name)}/filler || cat /dev/zero >{folder(api, "rows")}/filler || true')
-    host.until('a problem says that snapshots give way', lambda: 'snapshots_missing' in [one['Cause'] for one in api.get('/v1/problems')])
+    await_state('a problem says that snapshots give way', lambda: 'snapshots_missing' in [one['Cause'] for one in api.get('/v1/problems')])
     host.until('those that take space are erased', lambda: not list(standby.disk_of(first.name).glob('.pool/snapshots/*/*/*/large')))
     results.check(newest in snapshots_on(first), 'a snapshot that takes no space was erased')
 
@@ -230,7 +231,7 @@ def shutdowns(results: Results) -> None:
     succeeds(api, 'node', 'eligibility', '-enable', node_of(api, second)['ID'])
 
     set_block('false', '-id', 'rows')
-    host.until('the standby follows the block', lambda: (now := standby.status(api)).get('State') == 'current' and not now['Policy']['Failover'])
+    await_state('the standby follows the block', lambda: (now := standby.status(api)).get('State') == 'current' and not now['Policy']['Failover'])
     writer.writes()
     shut_down(api, first)
     results.equal('the last line of the standby', standby.received(second).split()[-1], writer.lines()[-1].split()[-1])

@@ -10,6 +10,7 @@ from features.volumes.backups import back_up, block, fails, restarts
 from features.volumes.volume_copies import Writer, await_entry, lines, node_of, trash
 from features.volumes.volumes import CREATE, SPECIFICATION, facts, folder, homes, plant, succeeds
 from harness import fleet, host, programs
+from harness.client import await_state
 from harness.fleet import Fleet, Member
 from harness.scenario import Results, Scenario
 
@@ -116,14 +117,14 @@ def leases(results: Results) -> None:
     api.start()
     await_status(api)
     primary.command('node', 'meta', 'apply', 'back=yes')
-    host.until('the node has reported', lambda: 'back' in (api.get(f'/v1/node/{node_of(api, primary)["ID"]}')['Meta'] or {}))
+    await_state('the node has reported', lambda: 'back' in (api.get(f'/v1/node/{node_of(api, primary)["ID"]}')['Meta'] or {}))
     results.equal('the restarts of a new task, also without the servers', restarts(api), [0])
 
     earlier = writer.writes()
     host.until('the standby has the last line', lambda: earlier[-1] in received(standby))
     primary.process.terminate()
     primary.process.wait()
-    problem = host.until('the problem names the command', lambda: next((
+    problem = await_state('the problem names the command', lambda: next((
         one for one in api.get('/v1/problems') if one['Cause'] == 'standby_lagging' and 'nomad volume failover' in one['Remedy']), None))
     results.check('was stopped' in problem['Detail'], f'the orderly stop is not the reason in: {problem["Detail"]}')
     results.equal('the failover after an orderly stop', status(api).get('LastFailover'), None)
@@ -177,7 +178,7 @@ def disks(results: Results) -> None:
     api, (_, native, bare) = cluster.api, cluster.clients
     bare.stop()
     host.start('c2', 'unshare', '--mount', 'sh', '-c', f'mount --bind /dev/null {programs.path("mkfs.btrfs")}; exec {programs.OURS} agent -config {bare.config}')
-    host.until('c2 lacks its tools', lambda: 'btrfs-progs' in str(api.get(f'/v1/node/{node_of(api, bare)["ID"]}')) and node_of(api, bare)['Status'] == 'ready')
+    await_state('c2 lacks its tools', lambda: 'btrfs-progs' in str(api.get(f'/v1/node/{node_of(api, bare)["ID"]}')) and node_of(api, bare)['Status'] == 'ready')
 
     def on(node: Member) -> pathlib.Path:
         return host.write('volume.hcl', SPECIFICATION.format(name='rows') + STANDBY + f'node_id = "{node_of(api, node)["ID"]}"')

@@ -12,6 +12,7 @@ from features.volumes.database import mount
 from features.volumes.lost_machines import BUCKET, start_minio
 from features.volumes.volumes import CREATE, copies, folder, homes, places, succeeds
 from harness import fleet, host, programs
+from harness.client import await_state
 from harness.fleet import Fleet, Member
 from harness.scenario import Results, Scenario
 
@@ -46,7 +47,7 @@ def node_of(api: Member, member: Member) -> Any:
 def cut_off(api: Member, node: Member) -> None:
     """Its tasks go on."""
     node.process.send_signal(signal.SIGSTOP)
-    host.until(f'{node.name} is down', lambda: node_of(api, node)['Status'] == 'down')
+    await_state(f'{node.name} is down', lambda: node_of(api, node)['Status'] == 'down')
 
 
 class Writer:
@@ -66,7 +67,7 @@ class Writer:
 
     def stop(self) -> list[str]:
         succeeds(self.api, 'job', 'stop', '-detach', self.job)
-        host.until(f'{self.job} has stopped', lambda: not fleet.running(self.api, self.job))
+        await_state(f'{self.job} has stopped', lambda: not fleet.running(self.api, self.job))
         return self.lines()
 
     def lines(self) -> list[str]:
@@ -77,7 +78,7 @@ class Writer:
         return sorted(self.cluster.clients, key=lambda one: one.name != homes(self.api)[self.volume])
 
     def writes(self, node: Member | None = None) -> list[str]:
-        host.until(f'{self.job} runs on {node.name if node else "its volume"}', lambda: places(self.api, self.job) == [
+        await_state(f'{self.job} runs on {node.name if node else "its volume"}', lambda: places(self.api, self.job) == [
             node.name if node else homes(self.api).get(self.volume)])
         before = len(self.lines())
         return host.until(f'{self.job} writes', lambda: len(now := self.lines()) > before and now)
@@ -158,13 +159,13 @@ def older_snapshot(results: Results) -> None:
 
     succeeds(api, 'operator', 'snapshot', 'restore', 'older.snap')
     writer.has_all('after servers have forgotten the move', target)
-    host.until('the newer volume is adopted', lambda: 'newer' in homes(api))
+    await_state('the newer volume is adopted', lambda: 'newer' in homes(api))
     late.run()
     late.has_all('of a volume that is newer than the snapshot')
-    host.until('the volume with a backup block is a problem', lambda: causes(api) == ['volume_unknown'])
+    await_state('the volume with a backup block is a problem', lambda: causes(api) == ['volume_unknown'])
     succeeds(api, 'volume', 'undelete', 'saved')
     results.equal('the lines of that volume', lines(folder(api, 'saved')), ['kept'])
-    host.until('the problem is over', lambda: not causes(api))
+    await_state('the problem is over', lambda: not causes(api))
     succeeds(api, 'volume', 'move', 'rows')
     writer.has_all('after the move back', source)
 
@@ -194,7 +195,7 @@ def fork(results: Results) -> None:
     api, (old, new) = writer.api, writer.nodes()
     succeeds(api, 'operator', 'snapshot', 'save', 'older.snap')
     old.stop()
-    host.until('the node is down', lambda: node_of(api, old)['Status'] == 'down')
+    await_state('the node is down', lambda: node_of(api, old)['Status'] == 'down')
     succeeds(api, 'volume', 'restore', 'rows', new.name)
     of_new = writer.writes(new)
     new.stop()
@@ -204,14 +205,14 @@ def fork(results: Results) -> None:
     host.until('the old copy is in use again', lambda: json.loads(mark.read_text()).get('Epoch'))
     of_old = writer.writes(old)
     new.start()
-    host.until('the fork is a problem', lambda: 'volume_forked' in causes(api))
+    await_state('the fork is a problem', lambda: 'volume_forked' in causes(api))
     said = succeeds(api, 'why')
     results.check(all(f'{node.name}/host_volumes/' in said for node in (old, new)), f'why does not name both copies: {said}')
     writer.continues('during the fork', of_old, node=old)
     succeeds(api, 'volume', 'adopt', 'rows', new.name)
     writer.continues('after adopt', of_new, of_old[-1], new)
     writer.rest_is_in_trash()
-    host.until('the problem is over', lambda: not causes(api))
+    await_state('the problem is over', lambda: not causes(api))
 
 
 def stand_in(results: Results) -> None:
@@ -236,7 +237,7 @@ def stand_in(results: Results) -> None:
     check_waits('after a restart')
     (host.WORK / 'disk').rename(top)
     writer.has_all('after the directory is back')
-    host.until('the problem is over', lambda: not causes(api))
+    await_state('the problem is over', lambda: not causes(api))
 
     lose('lost')
     check_waits('without a restart')
@@ -266,7 +267,7 @@ def with_bucket(results: Results) -> Writer:
     api = writer.api
     succeeds(api, 'var', 'put', 'volume-backups', *S3_KEYS.split())
     writer.submit(TO_BUCKET)
-    host.until('the job is updated', lambda: [one['JobVersion'] for one in fleet.running(api, 'writer')] == [1])
+    await_state('the job is updated', lambda: [one['JobVersion'] for one in fleet.running(api, 'writer')] == [1])
     host.until('the volume has the block', lambda: BUCKET in api.command('volume', 'backups', 'rows')[1])
     return writer
 
@@ -277,14 +278,14 @@ def revert(results: Results) -> None:
     api, saved = writer.api, writer.writes()
     back_up(api, 'rows')
     succeeds(api, 'job', 'revert', 'writer', '0')
-    host.until('the end is a problem', lambda: problems(api) == ['volume rows: backups have ended'])
+    await_state('the end is a problem', lambda: problems(api) == ['volume rows: backups have ended'])
     writer.has_all('after the revert')
     latest = writer.lines()
     succeeds(api, 'volume', 'restore', 'rows')
     writer.continues('after a restore without the block', saved, latest[-1])
     results.equal('the problems after the restore', problems(api), ['volume rows: backups have ended'])
     succeeds(api, 'volume', 'backups', '-end', 'rows')
-    host.until('the problem is over', lambda: not problems(api))
+    await_state('the problem is over', lambda: not problems(api))
 
 
 def namesake(results: Results) -> None:
@@ -313,7 +314,7 @@ def stalled_bucket(results: Results) -> None:
     minio.send_signal(signal.SIGSTOP)
     host.until('the task goes on', lambda: not is_any_frozen(), seconds=40)
     writer.has_all('while the bucket stalls')
-    host.until('the failure is a problem', lambda: problems(api) == ['volume rows: backups fail'])
+    await_state('the failure is a problem', lambda: problems(api) == ['volume rows: backups fail'])
     minio.send_signal(signal.SIGCONT)
     saved = writer.lines()
     back_up(api, 'rows')
@@ -381,7 +382,7 @@ def upgrade(results: Results) -> None:
     api, (new, old) = writer.api, writer.nodes()
     upgrade_agent(api, api)
     upgrade_agent(api, new)
-    host.until('one node is upgraded', lambda: level_of(api, new) != level_of(api, old) and all(
+    await_state('one node is upgraded', lambda: level_of(api, new) != level_of(api, old) and all(
         one['Status'] == 'ready' for one in api.get('/v1/nodes')))
     writer.has_all('after the upgrade', new)
     for node in (old, new):
@@ -393,7 +394,7 @@ def upgrade(results: Results) -> None:
         saved = writer.continues(f'after the restore on {node.program}', saved, latest[-1], node)
         back_up(api, 'rows')
     upgrade_agent(api, old)
-    host.until('both nodes are upgraded', lambda: level_of(api, new) == level_of(api, old))
+    await_state('both nodes are upgraded', lambda: level_of(api, new) == level_of(api, old))
     writer.rest_is_in_trash()
     succeeds(api, 'volume', 'move', 'rows', old.name)
     writer.continues('after the last upgrade', saved, node=old)

@@ -9,6 +9,7 @@ import stat
 from typing import Any
 
 from harness import fleet, host, programs
+from harness.client import await_state
 from harness.fleet import Fleet, Member
 from harness.machines import Machine, join_command, plug_in_switch
 from harness.scenario import Results, Scenario
@@ -73,7 +74,7 @@ def folder(api: Member, name: str) -> pathlib.Path:
 
 def await_offer(api: Member, name: str) -> None:
     """`volume create` and `register` may end before the servers have the node's new list of volumes, which a move needs."""
-    host.until(f'{name} is ready', lambda: [one['State'] for one in api.get(f'/v1/volumes?type=host&prefix={name}') or []] == ['ready'])
+    await_state(f'{name} is ready', lambda: [one['State'] for one in api.get(f'/v1/volumes?type=host&prefix={name}') or []] == ['ready'])
 
 
 def copies() -> list[str]:
@@ -102,7 +103,7 @@ def succeeds(api: Member, *words: Any) -> str:
 def move(results: Results) -> None:
     api = Fleet(1, 2).api
     fleet.submit(api, counting_job('shop', {'db': ['rows'], 'cache': ['keys'], 'tool': ['rows', 'keys']}, CREATE))
-    source, = set(host.until('the job runs', lambda: len(found := places(api, 'shop')) == 3 and found))
+    source, = set(await_state('the job runs', lambda: len(found := places(api, 'shop')) == 3 and found))
     target = 'c1' if source == 'c0' else 'c0'
     results.equal('the volumes that the job has created', homes(api), {'rows': source, 'keys': source})
     plant(folder(api, 'rows') / 'tree')
@@ -120,7 +121,7 @@ def move(results: Results) -> None:
     allocations = len(api.allocations('shop'))
     code, said = api.command('volume', 'move', 'keys')
     results.check(code == 1 and 'device file' in said, f'the move of a device ends with {code}: {said}')
-    host.until('the copy is deleted', lambda: {one['Stage'] for one in api.get('/v1/volumes/moves')} == {'done', 'undone'})
+    await_state('the copy is deleted', lambda: {one['Stage'] for one in api.get('/v1/volumes/moves')} == {'done', 'undone'})
     results.equal('the copies and allocations after that', (copies(), len(api.allocations('shop'))), ([target] * 2, allocations))
     (folder(api, 'rows') / 'device').unlink()
 
@@ -141,7 +142,7 @@ def kinds(results: Results) -> None:
     fleet.submit(api, apart.replace('update {', 'count = 2\nconstraint { distinct_hosts = true }\nupdate {'))
     fleet.submit(api, counting_job('local', {'g': ['local']}, CREATE).replace('{', '{\ntype = "system"', 1))
     fleet.submit(api, counting_job('bound', {'g': ['paths']}, CREATE.replace('{', '{\npinned = true', 1)))
-    host.until('the jobs run', lambda: [len(places(api, job)) for job in ('apart', 'local', 'bound')] == [2, 2, 1])
+    await_state('the jobs run', lambda: [len(places(api, job)) for job in ('apart', 'local', 'bound')] == [2, 2, 1])
     results.equal('the volumes', sorted(one['Name'] for one in api.get('/v1/volumes?type=host')), ['local', 'local', 'own[0]', 'own[1]', 'paths'])
     for name, cause in (('paths', 'uses paths of the host'), ('own[0]', 'distinct_hosts'), ('none', 'No host volume')):
         code, said = api.command('volume', 'move', name)
@@ -156,7 +157,7 @@ def kinds(results: Results) -> None:
     results.check('is under way' in api.command('volume', 'delete', '-type', 'host', 'mine')[1], 'a volume is deleted during its move')
     succeeds(api, 'volume', 'move', '-cancel', 'mine')
     cluster.clients[1].process.send_signal(signal.SIGCONT)
-    host.until('the move is undone', lambda: [one['Stage'] for one in api.get('/v1/volumes/moves')] == ['undone'])
+    await_state('the move is undone', lambda: [one['Stage'] for one in api.get('/v1/volumes/moves')] == ['undone'])
     results.check('so it is kept' in succeeds(api, 'volume', 'move', 'mine'), 'the registered directory is not named')
     results.equal('the copy of a registered directory', facts(folder(api, 'mine')), facts(host.WORK / 'mine'))
 
@@ -167,7 +168,7 @@ def twins(results: Results) -> None:
     results.check('Warning' not in succeeds(api, 'volume', 'create', file), 'the first volume has a warning')
     job = counting_job('db', {'db': ['rows']})
     fleet.submit(api, job)
-    home, = host.until('the job runs', lambda: places(api, 'db'))
+    home, = await_state('the job runs', lambda: places(api, 'db'))
     said = succeeds(api, 'volume', 'create', file)
     results.check('Warning' in said and home in said, f'a repeated create says: {said}')
     results.equal('the volumes', copies(), ['c0', 'c1'])
@@ -178,20 +179,20 @@ def twins(results: Results) -> None:
     code, said = fleet.submit(api, job, '-detach=false')
     results.check(code == 2 and 'allow_empty' in said and not places(api, 'db'), f'beside an empty twin the job ends with {code}: {said}')
     fleet.submit(api, counting_job('db', {'db': ['rows']}, 'allow_empty = true'))
-    results.check(host.until('the job runs on the twin', lambda: places(api, 'db')) != [home], 'it runs on the drained node')
+    results.check(await_state('the job runs on the twin', lambda: places(api, 'db')) != [home], 'it runs on the drained node')
 
 
 def carry_disk(api: Member, source: str) -> pathlib.Path:
     """Drains the node, and returns the new place of the planted files."""
     succeeds(api, 'node', 'drain', '-enable', '-yes', source)
     succeeds(api, 'node', 'eligibility', '-enable', source)
-    one, = host.until('the job runs again', lambda: fleet.running(api, 'cache'))
+    one, = await_state('the job runs again', lambda: fleet.running(api, 'cache'))
     return host.WORK / f'{one["NodeName"]}/alloc/{one["ID"]}/alloc/data/tree'
 
 
 def planted_disk(api: Member) -> tuple[str, pathlib.Path]:
     fleet.submit(api, fleet.job('cache', group='ephemeral_disk { migrate = true }\nupdate { min_healthy_time = "10ms" }'))
-    one, = host.until('the job runs', lambda: fleet.running(api, 'cache'))
+    one, = await_state('the job runs', lambda: fleet.running(api, 'cache'))
     tree = host.WORK / f'{one["NodeName"]}/alloc/{one["ID"]}/alloc/data/tree'
     plant(tree)
     return one['NodeName'], tree
@@ -210,7 +211,7 @@ def disks_of_last_release(results: Results) -> None:
     old.stop()
     old.program = programs.path('last-release')
     old.start()
-    host.until('the node has the last release', lambda: len({api.get(f'/v1/node/{node["ID"]}')['Attributes']['nomad.feature_level']
+    await_state('the node has the last release', lambda: len({api.get(f'/v1/node/{node["ID"]}')['Attributes']['nomad.feature_level']
                                                              for node in api.get('/v1/nodes')}) == 2)
     node, tree = planted_disk(api)
     planted = facts(tree)
@@ -225,7 +226,7 @@ def interrupted(results: Results) -> None:
     api = cluster.api
     slow = counting_job('db', {'db': ['rows']}, CREATE).replace('update {', 'shutdown_delay = "1s"\nupdate {')
     fleet.submit(api, slow)
-    host.until('the job runs', lambda: places(api, 'db'))
+    await_state('the job runs', lambda: places(api, 'db'))
     with open(folder(api, 'rows') / 'large', 'wb') as file:
         for _ in range(100):
             file.write(os.urandom(1 << 20))
@@ -234,17 +235,17 @@ def interrupted(results: Results) -> None:
     for stage, victim in [('copying', 'source'), ('copying', 'target'), ('stopping', 'leader'), ('finishing', 'target'),
                           ('finishing', 'source'), ('starting', 'source'), ('starting', 'target')]:
         source, target = cluster.clients if homes(api)['rows'] == 'c0' else reversed(cluster.clients)
-        agent = {'source': source, 'target': target, 'leader': host.until('there is a leader', cluster.leader)}[victim]
+        agent = {'source': source, 'target': target, 'leader': await_state('there is a leader', cluster.leader)}[victim]
         path = '/v1/volumes/move/' + re.findall(r'[0-9a-f-]{36}', succeeds(api, 'volume', 'move', '-detach', 'rows'))[0]
 
         def reached(path: str = path) -> int:
             return order.index((api.get(path) or {'Stage': 'copying'})['Stage'])
-        host.until(f'the move is {stage}', lambda stage=stage: reached() >= order.index(stage))
+        await_state(f'the move is {stage}', lambda stage=stage: reached() >= order.index(stage))
         agent.process.send_signal(signal.SIGKILL)
         agent.process.wait()
         agent.start()
         host.until(f'the move ends after a crash of the {victim} while {stage}', lambda: order[reached()] in ('done', 'undone'))
-        host.until('the job runs on its volume', lambda: places(api, 'db') == [homes(api)['rows']])
+        await_state('the job runs on its volume', lambda: places(api, 'db') == [homes(api)['rows']])
         results.equal(f'the copies after a crash of the {victim} while {stage}', copies(), [homes(api)['rows']])
         results.equal('the large file', facts(folder(api, 'rows'))['large'], large)
         counted = counts_on(results, folder(api, 'rows') / 'count-db', counted)
@@ -255,7 +256,7 @@ def removal(results: Results) -> None:
     plug_in_switch()
     one, two = Machine('one', 1), Machine('two', 2)
     two.set_up(join_command(one.set_up('nomad cluster init'), 'client'))
-    host.until('both nodes are ready', lambda: [node['Status'] for node in one.get('/v1/nodes') or []] == ['ready'] * 2)
+    await_state('both nodes are ready', lambda: [node['Status'] for node in one.get('/v1/nodes') or []] == ['ready'] * 2)
     one.write('db.hcl', counting_job('db', {'db': ['rows']}, CREATE))
     one.ok('nomad node eligibility -disable one; nomad job run db.hcl; nomad node eligibility -enable one')
     old, = two.home.glob('lib/nomad/host_volumes/*-*')
