@@ -18,7 +18,7 @@ check() {
     echo "failed: install: $what"
   fi
 }
-put() { DESTDIR=$root agent/package/install.sh "$NOMAD_BIN"; }
+put() { DESTDIR=$root PREFIX=/usr/local agent/package/install.sh "$NOMAD_BIN"; }
 lacks() { ! grep -r "$@"; }
 
 check "it succeeds" put
