@@ -246,7 +246,7 @@ TEST_CASE("a client's own API reaches other regions through its servers", "[inte
   REQUIRE(settled(two.us[0], 1));
   const auto here = client.get("/v1/jobs?region=us"), there = two.us[0].get("/v1/jobs");
   CHECK(here.body == there.body);
-  CHECK(here.headers == there.headers);
+  CHECK(without_date(here.headers) == without_date(there.headers));
   CHECK(client.get("/v1/jobs?region=moon").body == "No path to region");
   two.eu.kill(0);
   CHECK(client.get("/v1/jobs?region=us").status == 500);
